@@ -2,49 +2,48 @@
 package io.tagbahn.semantics;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /** For each class that occurs at one position, the tags in which it does, in ascending order. */
 final class Postings {
 
-    private final IntMap slotOfClass;
+    /** Of classes that ontologies know: a query looks up thousands of these, and of the others one. */
+    private final IntMap slotOfKnown = new IntMap(4);
+
+    private final int known;
+    /** Ascending. */
     private final int[] classes;
+
     private final int[] starts;
     private final int[] tags;
 
-    /** @param classOfTag the class at the position, or a negative number where the tag has no such position */
-    Postings(int[] classOfTag) {
-        IntMap slots = new IntMap(64);
-        int[] found = new int[64];
-        int[] counts = new int[64];
+    /**
+     * @param classOfTag the class at the position, or a negative number where the tag has no such position
+     * @param known classes below this one are those of ontologies
+     */
+    Postings(int[] classOfTag, int known) {
+        this.known = known;
+        long[] pairs = new long[classOfTag.length];
         int total = 0;
-        for (int c : classOfTag) {
-            if (c < 0) {
-                continue;
-            }
-            int slot = slots.get(c);
-            if (slot == IntMap.ABSENT) {
-                slot = slots.size();
-                slots.put(c, slot);
-                if (slot == found.length) {
-                    found = Arrays.copyOf(found, slot * 2);
-                    counts = Arrays.copyOf(counts, slot * 2);
-                }
-                found[slot] = c;
-            }
-            counts[slot]++;
-            total++;
-        }
-        slotOfClass = slots;
-        classes = Arrays.copyOf(found, slots.size());
-        starts = new int[slots.size() + 1];
-        for (int slot = 0; slot < slots.size(); slot++) {
-            starts[slot + 1] = starts[slot] + counts[slot];
-        }
-        tags = new int[total];
-        int[] next = starts.clone();
         for (int tag = 0; tag < classOfTag.length; tag++) {
             if (classOfTag[tag] >= 0) {
-                tags[next[slots.get(classOfTag[tag])]++] = tag;
+                pairs[total++] = (long) classOfTag[tag] << 32 | tag;
+            }
+        }
+        Arrays.sort(pairs, 0, total);
+        tags = new int[total];
+        BitSet firsts = new BitSet();
+        for (int i = 0; i < total; i++) {
+            tags[i] = (int) pairs[i];
+            firsts.set(i, i == 0 || classOfTag[tags[i]] != classOfTag[tags[i - 1]]);
+        }
+        firsts.set(total);
+        starts = firsts.stream().toArray();
+        classes = new int[starts.length - 1];
+        for (int slot = 0; slot < classes.length; slot++) {
+            classes[slot] = classOfTag[tags[starts[slot]]];
+            if (classes[slot] < known) {
+                slotOfKnown.put(classes[slot], slot);
             }
         }
     }
@@ -60,7 +59,7 @@ final class Postings {
 
     /** Where a class is kept; negative where it doesn't occur. */
     int slotOf(int someClass) {
-        return slotOfClass.get(someClass);
+        return someClass < known ? slotOfKnown.get(someClass) : Arrays.binarySearch(classes, someClass);
     }
 
     int count(int slot) {

@@ -9,10 +9,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /**
  * Some tags of an index in the order of their spelling, with postings for each position. Immutable; the tags that were
@@ -38,9 +35,11 @@ final class Segment {
         private final int[] predicate;
         private final int[] object;
         private final BitSet literals;
-        private final Map<String, Integer> ownTerms = new HashMap<>();
+        private final OwnTerms ownTerms;
 
-        Columns(int size) {
+        Columns(String[] tags) {
+            int size = tags.length;
+            ownTerms = new OwnTerms(tags);
             concept = new int[size];
             subject = new int[size];
             predicate = new int[size];
@@ -49,19 +48,21 @@ final class Segment {
         }
     }
 
-    /** @param sorted IRIs and statements in the order of {@link Tag#SPELLING_ORDER}, none twice */
+    /** @param sorted canonical spellings of IRIs and statements in the order of {@link Tag#SPELLING_ORDER}, none twice */
     Segment(Closure closure, List<String> sorted) {
         this.closure = closure;
         this.tags = sorted.toArray(new String[0]);
         this.gone = new BitSet();
-        this.columns = new Columns(tags.length);
+        this.columns = new Columns(tags);
         for (int i = 0; i < tags.length; i++) {
-            fill(i, Tag.parse(tags[i]));
+            fill(i);
         }
-        this.concepts = new Postings(columns.concept);
-        this.subjects = new Postings(columns.subject);
-        this.predicates = new Postings(columns.predicate);
-        this.objects = new Postings(columns.object);
+        columns.ownTerms.trim();
+        int terms = closure.terms().classes();
+        this.concepts = new Postings(columns.concept, terms);
+        this.subjects = new Postings(columns.subject, terms);
+        this.predicates = new Postings(columns.predicate, closure.predicates().classes());
+        this.objects = new Postings(columns.object, terms);
     }
 
     private Segment(Segment of, BitSet gone) {
@@ -216,47 +217,46 @@ final class Segment {
     }
 
     private Side ownSide(Term term, Hierarchy hierarchy) {
-        Integer own = columns.ownTerms.get(term.ntriples());
-        return new Side(own == null ? NO_CLASS : hierarchy.classes() + own, Reach.NOTHING, Reach.NOTHING);
+        int own = columns.ownTerms.find(term instanceof Iri iri ? iri.value() : term.ntriples());
+        return new Side(own == OwnTerms.ABSENT ? NO_CLASS : hierarchy.classes() + own, Reach.NOTHING, Reach.NOTHING);
     }
 
-    private void fill(int id, Tag tag) {
-        columns.concept[id] = NO_CLASS;
-        columns.subject[id] = NO_CLASS;
-        columns.predicate[id] = NO_CLASS;
-        columns.object[id] = NO_CLASS;
-        if (tag instanceof Iri iri) {
-            columns.concept[id] = termClass(iri);
-        } else if (tag instanceof Statement statement) {
-            columns.subject[id] = termClass(statement.subject());
-            columns.predicate[id] = predicateClass(statement.predicate());
-            columns.object[id] = termClass(statement.object());
-            conceptOf(statement).ifPresent(concept -> columns.concept[id] = columns.object[id]);
-            columns.literals.set(id, !(statement.object() instanceof Iri));
+    /** A canonical spelling needs no parser: it is a bare IRI or {@code <s> <p> o}, and no IRI holds a bracket. */
+    private void fill(int id) {
+        String tag = tags[id];
+        if (tag.charAt(0) != '<') {
+            columns.concept[id] = termClass(id, 0, tag.length());
+            columns.subject[id] = NO_CLASS;
+            columns.predicate[id] = NO_CLASS;
+            columns.object[id] = NO_CLASS;
+            return;
         }
+        int subjectEnd = tag.indexOf('>');
+        int predicateStart = subjectEnd + "> <".length();
+        String predicate = tag.substring(predicateStart, tag.indexOf('>', predicateStart));
+        int objectStart = predicateStart + predicate.length() + "> ".length();
+        boolean literal = tag.charAt(objectStart) != '<';
+        columns.subject[id] = termClass(id, 1, subjectEnd);
+        columns.predicate[id] = predicateClass(predicate, id, predicateStart);
+        columns.object[id] =
+                literal ? termClass(id, objectStart, tag.length()) : termClass(id, objectStart + 1, tag.length() - 1);
+        columns.concept[id] = !literal && predicate.equals(Statement.RDF_TYPE.value()) ? columns.object[id] : NO_CLASS;
+        columns.literals.set(id, literal);
     }
 
-    /** The concept that a statement advertises. */
-    static Optional<Iri> conceptOf(Statement statement) {
-        return statement.predicate().equals(Statement.RDF_TYPE) && statement.object() instanceof Iri concept
-                ? Optional.of(concept)
-                : Optional.empty();
+    private int termClass(int id, int start, int end) {
+        String term = tags[id].substring(start, end);
+        int node = closure.node(term);
+        return node >= 0
+                ? closure.terms().classOf(node)
+                : closure.terms().classes() + columns.ownTerms.number(term, id, start);
     }
 
-    private int termClass(Term term) {
-        int node = term instanceof Iri iri ? closure.node(iri) : NO_CLASS;
-        return node >= 0 ? closure.terms().classOf(node) : closure.terms().classes() + ownTerm(term);
-    }
-
-    private int predicateClass(Iri term) {
+    private int predicateClass(String term, int id, int start) {
         int node = closure.node(term);
         return node >= 0
                 ? closure.predicates().classOf(closure.predicateNode(node, false))
-                : closure.predicates().classes() + ownTerm(term);
-    }
-
-    private int ownTerm(Term term) {
-        return columns.ownTerms.computeIfAbsent(term.ntriples(), ignored -> columns.ownTerms.size());
+                : closure.predicates().classes() + columns.ownTerms.number(term, id, start);
     }
 
     /** Scores as they are found; a tag that matched in two ways keeps the better one. */

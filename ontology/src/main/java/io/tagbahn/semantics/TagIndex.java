@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +27,7 @@ public final class TagIndex {
     private static final int NEAR_MISSES_MAX = 3;
 
     private final Closure closure;
-    /** From large to small, each at least twice the next. */
+    /** From large to small, each at least twice the next when that was made. */
     private final List<Segment> segments;
 
     private TagIndex(Closure closure, List<Segment> segments) {
@@ -69,10 +68,27 @@ public final class TagIndex {
 
     /** This index without some tags, and then with others. Neither need be absent or present before. */
     public TagIndex with(Collection<? extends Tag> added, Collection<? extends Tag> removed) {
+        TagIndex without =
+                withSpellings(List.of(), removed.stream().map(Tag::spelling).toList());
+        List<String> fresh = added.stream()
+                .filter(tag -> !(tag instanceof ServiceName))
+                .map(Tag::spelling)
+                .distinct()
+                .filter(spelling -> !without.holds(spelling))
+                .toList();
+        return without.withSpellings(fresh, List.of());
+    }
+
+    /**
+     * The same by canonical spellings. It keeps these very texts, so that whoever holds them as well pays for them once.
+     *
+     * @param added IRIs and statements that it doesn't {@linkplain #holds hold}, each once
+     */
+    public TagIndex withSpellings(Collection<String> added, Collection<String> removed) {
         List<Segment> next = new ArrayList<>();
+        List<String> loose = new ArrayList<>(added);
         BitSet[] gone = new BitSet[segments.size()];
-        for (Tag tag : removed) {
-            String spelling = tag.spelling();
+        for (String spelling : removed) {
             for (int i = 0; i < segments.size(); i++) {
                 int id = segments.get(i).find(spelling);
                 if (id >= 0) {
@@ -86,23 +102,11 @@ public final class TagIndex {
                     gone[i] == null ? segments.get(i) : segments.get(i).without(gone[i]);
             if (segment.size() * 2 >= segment.slotsUsed()) {
                 next.add(segment);
-            } else if (segment.size() > 0) {
-                List<String> live = new ArrayList<>();
-                addLive(segment, live);
-                next.add(new Segment(closure, live));
+            } else {
+                addLive(segment, loose);
             }
         }
-        TreeSet<String> fresh = new TreeSet<>(Tag.SPELLING_ORDER);
-        for (Tag tag : added) {
-            String spelling = tag.spelling();
-            if (!(tag instanceof ServiceName) && next.stream().allMatch(segment -> segment.find(spelling) < 0)) {
-                fresh.add(spelling);
-            }
-        }
-        if (!fresh.isEmpty()) {
-            next.add(new Segment(closure, List.copyOf(fresh)));
-        }
-        return new TagIndex(closure, merged(next));
+        return new TagIndex(closure, merged(next, loose));
     }
 
     /** The tags that match, best first. */
@@ -182,19 +186,16 @@ public final class TagIndex {
         throw new IllegalArgumentException("no such pattern: " + pattern);
     }
 
-    /** Unites the smallest segments until each is at least twice the next. */
-    private List<Segment> merged(List<Segment> parts) {
+    /** The segments and one more, of the loose tags and of all small segments that are not twice as large as it. */
+    private List<Segment> merged(List<Segment> parts, List<String> loose) {
         List<Segment> rest = new ArrayList<>(parts);
         rest.sort((a, b) -> Integer.compare(b.size(), a.size()));
-        while (rest.size() > 1
-                && rest.get(rest.size() - 2).size()
-                        < 2 * rest.get(rest.size() - 1).size()) {
-            List<String> both = new ArrayList<>();
-            addLive(rest.remove(rest.size() - 1), both);
-            addLive(rest.remove(rest.size() - 1), both);
-            both.sort(Tag.SPELLING_ORDER);
-            rest.add(new Segment(closure, both));
-            rest.sort((a, b) -> Integer.compare(b.size(), a.size()));
+        while (!rest.isEmpty() && rest.get(rest.size() - 1).size() < 2 * loose.size()) {
+            addLive(rest.remove(rest.size() - 1), loose);
+        }
+        if (!loose.isEmpty()) {
+            loose.sort(Tag.SPELLING_ORDER);
+            rest.add(new Segment(closure, loose));
         }
         return rest;
     }

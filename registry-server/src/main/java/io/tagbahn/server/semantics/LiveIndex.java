@@ -2,6 +2,7 @@
 package io.tagbahn.server.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.TagIndex;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The thread that writes only notes what has changed. Whoever asks next brings the index up to date first, so that
  * every answer knows all that was written before the question; where many changes wait, an executor does it a moment
- * later, when the calls that made them have their answers. What waits is at most one note for each entry.
+ * later, when the calls that made them have their answers. What waits is at most one note for each entry, and the last changes as they came.
  */
 public final class LiveIndex implements EntryListener {
 
@@ -31,6 +32,9 @@ public final class LiveIndex implements EntryListener {
     /** Changes that are left for the next question; more are worked in soon. */
     private static final int NOTED_MAX = 512;
 
+    /** Entries in the journal beyond which the writer itself makes notes of them, as nobody else has come to it. */
+    static final int JOURNAL_MAX = 16_384;
+
     private final Executor soon;
     private final Executor executor;
     private final Function<String, Tag> reading;
@@ -38,6 +42,13 @@ public final class LiveIndex implements EntryListener {
     private final Object work = new Object();
     /** What is there (true) or gone (false) since the index was made; guarded by {@code notes}. */
     private Map<String, Boolean> noted = new LinkedHashMap<>();
+
+    /** What came after that, in its order; guarded by {@code notes}. */
+    private List<Step> journal = new ArrayList<>();
+
+    private int journaled;
+
+    private record Step(List<String> entries, boolean there) {}
 
     private volatile boolean behind;
     private volatile boolean catchingUp;
@@ -81,16 +92,29 @@ public final class LiveIndex implements EntryListener {
     private void note(List<String> entries, boolean there) {
         int count;
         synchronized (notes) {
-            for (String entry : entries) {
-                noted.put(entry, there);
+            journal.add(new Step(entries, there));
+            journaled += entries.size();
+            if (journaled > JOURNAL_MAX) {
+                replay(takeJournal(), noted);
             }
-            count = noted.size();
+            count = noted.size() + journaled;
             behind = true;
         }
         if (count > NOTED_MAX && !catchingUp) {
             catchingUp = true;
             soon.execute(this::catchUp);
         }
+    }
+
+    private List<Step> takeJournal() {
+        List<Step> steps = journal;
+        journal = new ArrayList<>();
+        journaled = 0;
+        return steps;
+    }
+
+    private static void replay(List<Step> steps, Map<String, Boolean> changes) {
+        steps.forEach(step -> step.entries().forEach(entry -> changes.put(entry, step.there())));
     }
 
     private void catchUp() {
@@ -111,10 +135,13 @@ public final class LiveIndex implements EntryListener {
         }
         synchronized (work) {
             Map<String, Boolean> changes;
+            List<Step> steps;
             synchronized (notes) {
                 changes = noted;
                 noted = new LinkedHashMap<>();
+                steps = takeJournal();
             }
+            replay(steps, changes);
             if (!changes.isEmpty()) {
                 index = appliedOrKept(changes);
                 if (since != null) {
@@ -122,7 +149,7 @@ public final class LiveIndex implements EntryListener {
                 }
             }
             synchronized (notes) {
-                behind = !noted.isEmpty();
+                behind = !noted.isEmpty() || !journal.isEmpty();
             }
             return index;
         }
@@ -146,19 +173,28 @@ public final class LiveIndex implements EntryListener {
     }
 
     private TagIndex applied(TagIndex index, Map<String, Boolean> changes) {
-        List<Tag> added = new ArrayList<>();
-        List<Tag> removed = new ArrayList<>();
+        List<String> added = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
         changes.forEach((entry, there) -> {
             if (index.holds(entry) == there) {
                 return; // it went and came back, or is a name
             }
             try {
-                (there ? added : removed).add(reading.apply(entry));
+                if (!there) {
+                    removed.add(entry);
+                } else if (hasMeaning(entry)) {
+                    added.add(entry);
+                }
             } catch (InvalidArgument e) {
                 log.debug("left out an entry that is no tag", e);
             }
         });
-        return index.with(added, removed);
+        return index.withSpellings(added, removed);
+    }
+
+    private boolean hasMeaning(String entry) {
+        Tag tag = reading.apply(entry);
+        return !(tag instanceof ServiceName) && tag.spelling().equals(entry);
     }
 
     /** What questions are answered under. */

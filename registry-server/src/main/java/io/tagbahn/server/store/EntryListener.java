@@ -3,7 +3,7 @@ package io.tagbahn.server.store;
 
 import java.util.List;
 
-/** Is told of entries that come and go, in their order, on the thread that writes; has to return at once. */
+/** Is told of entries that come and go, in their order, on the thread that writes; has to return at once, and may keep the lists. */
 public interface EntryListener {
 
     EntryListener NONE = new EntryListener() {

@@ -74,7 +74,9 @@ final class StoredInstance implements Posting {
      * @return whether readers get something else than before
      */
     boolean change(Instance newInstance, InstanceStatus effective) {
-        instance = newInstance;
+        if (!instance.equals(newInstance)) {
+            instance = newInstance; // else the peer would keep the one, and this the other
+        }
         Peer present = offered;
         if (effective != InstanceStatus.UP || verdict.failing()) {
             offered = null;
@@ -83,7 +85,7 @@ final class StoredInstance implements Posting {
         // A peer carries the forms that edges have made of it: keep it where nothing changed.
         boolean changed = present == null || !present.instance().equals(newInstance);
         if (changed) {
-            offered = new Peer(newInstance);
+            offered = new Peer(instance);
         }
         return changed;
     }

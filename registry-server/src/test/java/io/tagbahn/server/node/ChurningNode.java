@@ -51,6 +51,7 @@ final class ChurningNode {
         while (caller.status().getTags() > 0) {
             Thread.onSpinWait();
         }
+        caller.semanticDiscover("urn:any"); // the index of meaning lets go a moment later, or when it is asked
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** An index that is kept up to date, also where that fails for a moment. */
@@ -56,7 +61,7 @@ class LiveIndexTest {
         index.removed(List.of(NS + "a", NS + "b", "a name"));
         index.added(List.of(NS + "a"));
         assertThat(index.current().size()).isEqualTo(1);
-        assertThat(read).containsExactly(NS + "a", NS + "b", NS + "b");
+        assertThat(read).containsExactly(NS + "a", NS + "b");
     }
 
     @Test
@@ -70,5 +75,29 @@ class LiveIndexTest {
         index.added(List.of(NS + "b"));
         assertThat(index.closure().version()).isEqualTo(closure().version());
         assertThat(index.current().size()).isEqualTo(2);
+    }
+
+    @Test
+    void changesKeepTheirOrderWhereTheJournalRunsOver() {
+        index.added(IntStream.rangeClosed(0, LiveIndex.JOURNAL_MAX)
+                .mapToObj(i -> NS + i)
+                .toList());
+        index.removed(List.of(NS + 1, NS + 2));
+        index.added(List.of(NS + 2));
+
+        assertThat(index.current().size()).isEqualTo(LiveIndex.JOURNAL_MAX);
+        assertThat(index.current().holds(NS + 1)).isFalse();
+    }
+
+    @Test
+    void indexHoldsTheVeryTextsOfTheStore() {
+        String entry = "<urn:a> <urn:b> \"c> <d\"@en";
+        index.added(List.of(entry));
+
+        MatchQuery query = new MatchQuery(TagPattern.parse("* * \"c> <d\"@en"), MatchMode.ANY, false, false, 10);
+        assertThat(index.current().match(query).matches())
+                .singleElement()
+                .extracting(Match::tag)
+                .isSameAs(entry);
     }
 }
