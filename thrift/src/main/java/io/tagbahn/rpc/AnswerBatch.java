@@ -22,6 +22,8 @@ final class AnswerBatch {
     private final Channel channel;
     private @Nullable ByteBuf batch;
     private boolean unflushed;
+    /** Of the next buffer: as much as the last one came to, since growing means copying. */
+    private int likelyBytes = BATCH_BYTES_FIRST;
 
     AnswerBatch(ServerShared shared, Channel channel) {
         this.shared = shared;
@@ -37,7 +39,7 @@ final class AnswerBatch {
     void add(CallInFlight call, TSerializable reply, WireForm form) {
         ByteBuf out = batch;
         if (out == null) {
-            out = channel.alloc().directBuffer(BATCH_BYTES_FIRST);
+            out = channel.alloc().directBuffer(likelyBytes);
             batch = out;
         }
         int start = out.writerIndex();
@@ -69,6 +71,7 @@ final class AnswerBatch {
             byte type = reply instanceof TApplicationException ? TMessageType.EXCEPTION : TMessageType.REPLY;
             protocol.writeMessageBegin(new TMessage(call.method, type, call.sequenceId));
             reply.write(protocol);
+            protocol.writeMessageEnd();
         } finally {
             protocol.done();
         }
@@ -92,6 +95,7 @@ final class AnswerBatch {
         if (out != null) {
             batch = null;
             unflushed = true;
+            likelyBytes = Math.max(BATCH_BYTES_FIRST, Math.min(2 * BATCH_BYTES, out.readableBytes() / 8 * 9));
             shared.counters.bytesOut.add(out.readableBytes());
             channel.write(out, channel.voidPromise());
         }
@@ -102,6 +106,13 @@ final class AnswerBatch {
         write();
         unflushed = false;
         channel.flush();
+    }
+
+    /** Sends a full buffer on its way, while its bytes are in the processor's cache. */
+    void flushFull() {
+        if (unflushed) {
+            flush();
+        }
     }
 
     void release() {

@@ -53,8 +53,7 @@ final class BinaryWire extends WireProtocol {
     @Override
     public TMap readMapBegin() throws TException {
         enter();
-        require(6);
-        TMap map = new TMap(buffer.readByte(), buffer.readByte(), buffer.readInt());
+        TMap map = new TMap(in.readByte(), in.readByte(), in.readInt());
         if (map.size != 0) {
             checkEntries(map.size, getMinSerializedSize(map.keyType) + getMinSerializedSize(map.valueType));
         }
@@ -64,8 +63,7 @@ final class BinaryWire extends WireProtocol {
     @Override
     public TList readListBegin() throws TException {
         enter();
-        require(5);
-        TList list = new TList(buffer.readByte(), buffer.readInt());
+        TList list = new TList(in.readByte(), in.readInt());
         if (list.size != 0) {
             checkEntries(list.size, getMinSerializedSize(list.elemType));
         }
@@ -84,26 +82,22 @@ final class BinaryWire extends WireProtocol {
 
     @Override
     public byte readByte() throws TException {
-        require(1);
-        return buffer.readByte();
+        return in.readByte();
     }
 
     @Override
     public short readI16() throws TException {
-        require(2);
-        return buffer.readShort();
+        return in.readShort();
     }
 
     @Override
     public int readI32() throws TException {
-        require(4);
-        return buffer.readInt();
+        return in.readInt();
     }
 
     @Override
     public long readI64() throws TException {
-        require(8);
-        return buffer.readLong();
+        return in.readLong();
     }
 
     @Override
@@ -124,7 +118,7 @@ final class BinaryWire extends WireProtocol {
     @Override
     public void writeMessageBegin(TMessage message) throws TException {
         writeI32(VERSION | (message.type & 0xFF));
-        writeString(message.name);
+        writeName(message.name);
         writeI32(message.seqid);
     }
 
@@ -136,9 +130,8 @@ final class BinaryWire extends WireProtocol {
 
     @Override
     public void writeFieldBegin(TField field) throws TException {
-        room(3);
-        buffer.writeByte(field.type);
-        buffer.writeShort(field.id);
+        out.writeByte(field.type);
+        out.writeShort(field.id);
     }
 
     @Override
@@ -148,24 +141,21 @@ final class BinaryWire extends WireProtocol {
 
     @Override
     public void writeMapBegin(TMap map) throws TException {
-        room(6);
-        buffer.writeByte(map.keyType);
-        buffer.writeByte(map.valueType);
-        buffer.writeInt(map.size);
+        out.writeByte(map.keyType);
+        out.writeByte(map.valueType);
+        out.writeInt(map.size);
     }
 
     @Override
     public void writeListBegin(TList list) throws TException {
-        room(5);
-        buffer.writeByte(list.elemType);
-        buffer.writeInt(list.size);
+        out.writeByte(list.elemType);
+        out.writeInt(list.size);
     }
 
     @Override
     public void writeSetBegin(TSet set) throws TException {
-        room(5);
-        buffer.writeByte(set.elemType);
-        buffer.writeInt(set.size);
+        out.writeByte(set.elemType);
+        out.writeInt(set.size);
     }
 
     @Override
@@ -175,26 +165,22 @@ final class BinaryWire extends WireProtocol {
 
     @Override
     public void writeByte(byte value) throws TException {
-        room(1);
-        buffer.writeByte(value);
+        out.writeByte(value);
     }
 
     @Override
     public void writeI16(short value) throws TException {
-        room(2);
-        buffer.writeShort(value);
+        out.writeShort(value);
     }
 
     @Override
     public void writeI32(int value) throws TException {
-        room(4);
-        buffer.writeInt(value);
+        out.writeInt(value);
     }
 
     @Override
     public void writeI64(long value) throws TException {
-        room(8);
-        buffer.writeLong(value);
+        out.writeLong(value);
     }
 
     @Override

@@ -29,7 +29,7 @@ public interface CallGate {
         /**
          * The answer to a call that is refused; nothing where it may begin.
          *
-         * @param method that the server has
+         * @param method as the call names it; the server need not have it
          * @param waitedNanos how long the call may have waited until now, unread or unbegun
          * @param nowNanos by the ticker of the loops
          */

@@ -169,6 +169,7 @@ final class ClientConnection {
             protocol.writeTo(batch);
             protocol.writeMessageBegin(new TMessage(call.method, TMessageType.CALL, sequenceId));
             call.arguments.write(protocol);
+            protocol.writeMessageEnd();
             if (form.framed()) {
                 batch.setInt(start, batch.writerIndex() - start - 4);
             }
@@ -231,9 +232,7 @@ final class ClientConnection {
         R result = call.newResult.get();
         try {
             result.read(protocol);
-            if (protocol.buffer.isReadable()) {
-                throw new TException(protocol.buffer.readableBytes() + " bytes after the result");
-            }
+            protocol.checkEnd("result");
         } catch (TException | RuntimeException e) {
             fail(call, new RegistryFault("answer of " + call.method + " can't be read: " + e.getMessage(), e));
             return;

@@ -79,9 +79,8 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public TMessage readMessageBegin() throws TException {
-        require(2);
-        byte id = buffer.readByte();
-        int versionAndType = buffer.readByte();
+        byte id = in.readByte();
+        int versionAndType = in.readByte();
         if (id != PROTOCOL_ID || (versionAndType & VERSION_MASK) != VERSION) {
             throw new TProtocolException(TProtocolException.BAD_VERSION, "version " + id + ", " + versionAndType);
         }
@@ -165,8 +164,7 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public byte readByte() throws TException {
-        require(1);
-        return buffer.readByte();
+        return in.readByte();
     }
 
     @Override
@@ -188,8 +186,7 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public double readDouble() throws TException {
-        require(8);
-        return Double.longBitsToDouble(buffer.readLongLE());
+        return Double.longBitsToDouble(Long.reverseBytes(in.readLong()));
     }
 
     @Override
@@ -238,11 +235,10 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public void writeMessageBegin(TMessage message) throws TException {
-        room(2);
-        buffer.writeByte(PROTOCOL_ID);
-        buffer.writeByte(VERSION | (message.type << TYPE_SHIFT));
+        out.writeByte(PROTOCOL_ID);
+        out.writeByte(VERSION | (message.type << TYPE_SHIFT));
         writeVarint32(message.seqid);
-        writeString(message.name);
+        writeName(message.name);
     }
 
     @Override
@@ -267,11 +263,10 @@ final class CompactWire extends WireProtocol {
 
     private void writeFieldHead(TField field, int code) throws TException {
         int delta = field.id - fieldId;
-        room(1);
         if (delta > 0 && delta <= 15) {
-            buffer.writeByte((delta << 4) | code);
+            out.writeByte((delta << 4) | code);
         } else {
-            buffer.writeByte(code);
+            out.writeByte(code);
             writeI16(field.id);
         }
         fieldId = field.id;
@@ -322,8 +317,7 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public void writeByte(byte value) throws TException {
-        room(1);
-        buffer.writeByte(value);
+        out.writeByte(value);
     }
 
     @Override
@@ -338,19 +332,17 @@ final class CompactWire extends WireProtocol {
 
     @Override
     public void writeI64(long value) throws TException {
-        room(10);
         long rest = (value << 1) ^ (value >> 63);
         while ((rest & ~0x7FL) != 0) {
-            buffer.writeByte((int) rest | 0x80);
+            out.writeByte((int) rest | 0x80);
             rest >>>= 7;
         }
-        buffer.writeByte((int) rest);
+        out.writeByte((int) rest);
     }
 
     @Override
     public void writeDouble(double value) throws TException {
-        room(8);
-        buffer.writeLongLE(Double.doubleToLongBits(value));
+        out.writeLong(Long.reverseBytes(Double.doubleToLongBits(value)));
     }
 
     @Override
@@ -359,13 +351,12 @@ final class CompactWire extends WireProtocol {
     }
 
     private void writeVarint32(int value) throws TException {
-        room(5);
         int rest = value;
         while ((rest & ~0x7F) != 0) {
-            buffer.writeByte(rest | 0x80);
+            out.writeByte(rest | 0x80);
             rest >>>= 7;
         }
-        buffer.writeByte(rest);
+        out.writeByte(rest);
     }
 
     @Override

@@ -13,6 +13,9 @@ final class ConnectionClock {
 
     static final int HEADWAY_BYTES_MIN = 1 << 14;
 
+    /** A loop that sleeps for more than this part of its time has some to spare. */
+    private static final int SPARE_PART = 10;
+
     private final long firstFrameTimeoutNanos;
     private final long stalledFrameTimeoutNanos;
     private final long idleTimeoutNanos;
@@ -21,6 +24,8 @@ final class ConnectionClock {
 
     private boolean anyMessage;
     private boolean paused;
+    private long pausedNanos;
+    private long idleBeforePauseNanos;
     private long lastReadNanos;
     /** Since when what was read last may have waited in the kernel, and whether more may wait there. */
     private long unreadSinceNanos;
@@ -75,10 +80,16 @@ final class ConnectionClock {
     void readingChanged(boolean reads, long nowNanos) {
         paused = !reads;
         windowOpen = false;
-        moreUnread = false; // bytes that were left for other reasons say nothing of how busy the loop is
-        if (reads) {
-            lastReadNanos = nowNanos;
+        if (paused) {
+            pausedNanos = nowNanos;
+            idleBeforePauseNanos = loop.idleNanosUntil(nowNanos);
+            return;
         }
+        lastReadNanos = nowNanos;
+        // Where the loop had time to spare, bytes were left for their sender's own reasons. Otherwise their wait goes
+        // on: long
+        // answers pause a connection with every read, and no overload would be seen if each pause began the count anew.
+        moreUnread &= loop.idleNanosUntil(nowNanos) - idleBeforePauseNanos <= (nowNanos - pausedNanos) / SPARE_PART;
     }
 
     void writabilityChanged(boolean writable, long nowNanos) {

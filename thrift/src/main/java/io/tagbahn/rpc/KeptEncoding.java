@@ -30,12 +30,12 @@ public final class KeptEncoding {
         boolean inCompact = wire instanceof CompactWire;
         byte[] kept = inCompact ? compact : binary;
         if (kept != null) {
-            wire.writeEncoded(kept);
+            wire.out.writeBytes(kept);
             return;
         }
-        int begin = wire.position();
+        int begin = wire.out.position();
         fields.write(out);
-        byte[] made = wire.writtenSince(begin);
+        byte[] made = wire.out.writtenSince(begin);
         if (inCompact) {
             compact = made;
         } else {

@@ -22,6 +22,8 @@ public final class LoopTimes {
     private long polledBeforeNanos;
     private long wokenNanos;
     private boolean working;
+    /** Between the beginning and the end of a round, as opposed to the tasks behind it. */
+    private boolean polling;
 
     /** Of a loop that begins now. */
     public LoopTimes(LongSupplier nanoTicker) {
@@ -37,10 +39,24 @@ public final class LoopTimes {
         return idleNanos;
     }
 
+    /** The same with the sleep of the present round. */
+    long idleNanosUntil(long nowNanos) {
+        return polling ? idleNanos + woken(nowNanos) - roundNanos : idleNanos;
+    }
+
     void roundBegins() {
+        polling = true;
         roundNanos = nanoTicker.getAsLong();
         polledBeforeNanos = polledNanos;
         working = false;
+    }
+
+    /**
+     * Whether this round's poll may wait. After long work it only looks: a poll that was held up by the machine could not be
+     * told from one that slept, and the wait of all that came during the work would be forgotten.
+     */
+    boolean maySleep() {
+        return roundNanos - polledBeforeNanos <= POLL_NANOS_MAX;
     }
 
     /** @param activeNanos of this round, for which bytes were read and calls served */
@@ -49,15 +65,20 @@ public final class LoopTimes {
         long sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
         polledNanos = roundNanos + sleptNanos;
         idleNanos += sleptNanos;
+        polling = false;
     }
 
     /** Since when bytes that are found now may have waited, on a connection that had none the last time. */
     public long unreadSince(long nowNanos) {
+        boolean slept = woken(nowNanos) - roundNanos > POLL_NANOS_MAX && maySleep();
+        return slept ? wokenNanos : polledBeforeNanos;
+    }
+
+    private long woken(long nowNanos) {
         if (!working) {
             working = true;
             wokenNanos = nowNanos;
         }
-        boolean slept = wokenNanos - roundNanos > POLL_NANOS_MAX;
-        return slept ? wokenNanos : polledBeforeNanos;
+        return wokenNanos;
     }
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The method names read lately, found by their bytes, so that a call needs no new text for its name. */
@@ -9,39 +10,37 @@ final class MethodNames {
 
     static final int BYTES_MAX = 255;
 
-    private static final int SLOTS = 64;
+    private static final int SLOTS = 256;
 
-    private final @Nullable String[] names = new String[SLOTS];
+    private final @Nullable Name[] names = new Name[SLOTS];
 
-    /** The name in the next bytes, which are then read; null and nothing read where it isn't known. */
-    @Nullable
-    String find(ByteBuf buffer, int bytes) {
-        int start = buffer.readerIndex();
-        int hash = 0;
-        for (int i = 0; i < bytes; i++) {
-            hash = 31 * hash + buffer.getByte(start + i);
+    private static final class Name {
+        private final String text;
+        private final byte[] bytes;
+
+        Name(String text) {
+            this.text = text;
+            this.bytes = text.getBytes(StandardCharsets.UTF_8);
         }
-        String name = names[hash & (SLOTS - 1)];
-        if (name == null || name.length() != bytes || name.hashCode() != hash) {
-            return null;
-        }
-        for (int i = 0; i < bytes; i++) {
-            if (name.charAt(i) != buffer.getByte(start + i)) {
-                return null;
-            }
-        }
-        buffer.skipBytes(bytes);
-        return name;
     }
 
-    String add(String name) {
-        for (int i = 0; i < name.length(); i++) {
-            if (name.charAt(i) >= 0x80) {
-                // It hashes to something else than its bytes do, and would never be found.
-                return name;
-            }
-        }
-        names[name.hashCode() & (SLOTS - 1)] = name;
-        return name;
+    /** The name in these bytes; null where it isn't known. */
+    @Nullable
+    String find(byte[] source, int start, int bytes) {
+        Name name = names[slot(source, start, bytes)];
+        return name != null && Arrays.equals(name.bytes, 0, name.bytes.length, source, start, start + bytes)
+                ? name.text
+                : null;
+    }
+
+    String add(String text) {
+        Name name = new Name(text);
+        names[slot(name.bytes, 0, name.bytes.length)] = name;
+        return text;
+    }
+
+    /** Their lengths and ends tell the methods of a service apart; two that they don't are read in full by turns. */
+    private static int slot(byte[] source, int start, int bytes) {
+        return bytes == 0 ? 0 : (bytes * 37 + source[start] * 7 + source[start + bytes - 1]) & (SLOTS - 1);
     }
 }

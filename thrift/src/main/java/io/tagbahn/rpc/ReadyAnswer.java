@@ -37,6 +37,7 @@ public final class ReadyAnswer implements TSerializable {
         } catch (TException e) {
             throw new IllegalArgumentException(answer + " can't be written", e);
         }
+        protocol.writeMessageEnd();
         return ByteBufUtil.getBytes(buffer);
     }
 
@@ -48,9 +49,9 @@ public final class ReadyAnswer implements TSerializable {
     @Override
     public void write(TProtocol protocol) throws TException {
         if (protocol instanceof BinaryWire wire) {
-            wire.buffer.writeBytes(binary);
+            wire.out.writeBytes(binary);
         } else if (protocol instanceof CompactWire wire) {
-            wire.buffer.writeBytes(compact);
+            wire.out.writeBytes(compact);
         } else {
             answer.write(protocol);
         }

@@ -55,6 +55,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private int callsInFlight;
     private boolean reading;
     private boolean serving;
+    /** Whether the call before, of those that are being served in a row, was refused. */
+    private boolean refusing;
+
+    private long begunNanos;
     private boolean flushScheduled;
     private boolean awaitingPermit;
     private boolean draining;
@@ -132,6 +136,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         serving = true;
+        refusing = false;
         try {
             while (mayBegin() && cutter.next()) {
                 if (!shared.permits.take()) {
@@ -143,6 +148,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 begin(cutter.message());
                 cutter.consumed();
                 clock.messageTaken();
+                batch.flushFull();
             }
         } catch (BrokenStream broken) {
             refuse(broken);
@@ -200,14 +206,20 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         WireProtocol protocol = shared.protocol(form().compact());
         protocol.readFrom(message);
         CallInFlight call = readHead(protocol);
-        call.begunNanos = shared.nanoTicker.getAsLong();
+        // A look at the clock would be a tenth of a refusal, and a buffer full of them is over within a millisecond.
+        begunNanos = refusing ? begunNanos : shared.nanoTicker.getAsLong();
+        call.begunNanos = begunNanos;
         shared.counters.calls.increment();
+        refusing = isRefused(call);
+        if (refusing) {
+            protocol.done();
+            return;
+        }
         RpcService.Method<?, ?> method = shared.service.method(call.method);
         if (method == null) {
             shared.counters.unknownMethods.increment();
             finish(call, new TApplicationException(TApplicationException.UNKNOWN_METHOD, "no method " + call.method));
-        } else if (isRefused(call)) {
-            protocol.done();
+
         } else {
             invoke(method, call, protocol);
         }
@@ -244,9 +256,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         A arguments = method.newArguments().get();
         try {
             arguments.read(protocol);
-            if (protocol.buffer.isReadable()) {
-                throw new TException(protocol.buffer.readableBytes() + " bytes after the arguments");
-            }
+            protocol.checkEnd("arguments");
         } catch (TException | RuntimeException e) {
             // Generated code throws unchecked exceptions too where bytes make no sense.
             shared.counters.protocolErrors.increment();

@@ -28,6 +28,7 @@ final class TimedIo implements IoHandler {
         timed.context = context;
         timed.activeNanos = 0;
         times.roundBegins();
+        timed.maySleep = times.maySleep();
         try {
             return io.run(timed);
         } finally {
@@ -65,10 +66,11 @@ final class TimedIo implements IoHandler {
 
         private IoHandlerContext context = new Never();
         private long activeNanos;
+        private boolean maySleep;
 
         @Override
         public boolean canBlock() {
-            return context.canBlock();
+            return maySleep && context.canBlock();
         }
 
         @Override

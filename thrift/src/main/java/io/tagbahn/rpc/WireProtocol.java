@@ -2,13 +2,11 @@
 package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.UUID;
 import org.apache.thrift.TConfiguration;
 import org.apache.thrift.TException;
@@ -28,9 +26,6 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
 
     static final TStruct ANONYMOUS = new TStruct("");
 
-    /** Strings up to this length are read through a buffer that is kept. */
-    private static final int SCRATCH_BYTES = 8192;
-
     private static final VarHandle EIGHT_BYTES =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long ONES = 0x0101010101010101L;
@@ -42,19 +37,20 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
     private static final TField[] FIELDS = fields();
 
     final MessageLimits limits;
-    ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+    final MessageInput in = new MessageInput();
+    final MessageOutput out;
 
-    private final byte[] scratch = new byte[SCRATCH_BYTES];
-    private final MethodNames names = new MethodNames();
+    private String writtenName = "";
+    private byte[] writtenNameBytes = {};
     private int depth;
     private int entriesLeft;
-    private int writeStart;
 
     WireProtocol(MessageLimits limits) {
         // Nesting is counted here, structs and containers alike; libthrift's own guard only has to come later.
         super(new NoTransport(
                 new TConfiguration(limits.frameBytesMax(), limits.frameBytesMax(), limits.depthMax() + 2)));
         this.limits = limits;
+        this.out = new MessageOutput(limits.frameBytesMax());
     }
 
     static WireProtocol of(boolean compact, MessageLimits limits) {
@@ -63,22 +59,22 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
 
     /** Reads the next message from the buffer, which ends where the message does. */
     final void readFrom(ByteBuf message) {
-        buffer = message;
+        in.open(message);
         depth = 0;
         entriesLeft = limits.containerEntriesMax();
         reset();
     }
 
-    /** Appends the next message to the buffer. */
-    final void writeTo(ByteBuf out) {
-        buffer = out;
-        writeStart = out.writerIndex();
+    /** Appends the next message to the buffer, which has all of it after {@link #writeMessageEnd}. */
+    final void writeTo(ByteBuf buffer) {
+        out.open(buffer);
         reset();
     }
 
     /** Lets go of the buffer. */
     final void done() {
-        buffer = Unpooled.EMPTY_BUFFER;
+        in.close();
+        out.close();
     }
 
     // ------------------------------------------------------------ what both protocols share in reading
@@ -94,11 +90,10 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
         depth--;
     }
 
-    /** Refuses to go on where fewer bytes are left. */
-    final void require(int bytes) throws TProtocolException {
-        if (buffer.readableBytes() < bytes) {
-            throw new TProtocolException(
-                    TProtocolException.SIZE_LIMIT, "ends " + (bytes - buffer.readableBytes()) + " bytes early");
+    /** Refuses a message that goes on behind what was read, which is named. */
+    final void checkEnd(String read) throws TException {
+        if (in.bytesLeft() > 0) {
+            throw new TException(in.bytesLeft() + " bytes after the " + read);
         }
     }
 
@@ -106,10 +101,10 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
         if (entries < 0) {
             throw new TProtocolException(TProtocolException.NEGATIVE_SIZE, "container of " + entries + " entries");
         }
-        if ((long) entries * entryBytesMin > buffer.readableBytes()) {
+        if ((long) entries * entryBytesMin > in.bytesLeft()) {
             throw new TProtocolException(
                     TProtocolException.SIZE_LIMIT,
-                    "container of " + entries + " entries in " + buffer.readableBytes() + " bytes");
+                    "container of " + entries + " entries in " + in.bytesLeft() + " bytes");
         }
         entriesLeft -= entries;
         if (entriesLeft < 0) {
@@ -128,25 +123,11 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
                     TProtocolException.SIZE_LIMIT,
                     "string of " + bytes + " bytes; up to " + limits.stringBytesMax() + " are allowed");
         }
-        require(bytes);
     }
 
     final String readText(int bytes) throws TProtocolException {
         checkBytes(bytes);
-        if (bytes == 0) {
-            return "";
-        }
-        byte[] source = bytes <= SCRATCH_BYTES ? scratch : new byte[bytes];
-        buffer.readBytes(source, 0, bytes);
-        String text = new String(source, 0, bytes, StandardCharsets.UTF_8);
-        // Decoding puts U+FFFD where the bytes are not UTF-8; where it was sent as such, it encodes to the same bytes.
-        if (text.indexOf('\uFFFD') >= 0
-                && !Arrays.equals(
-                        text.getBytes(StandardCharsets.UTF_8),
-                        source == scratch ? Arrays.copyOf(scratch, bytes) : source)) {
-            throw new TProtocolException(TProtocolException.INVALID_DATA, "string that is not UTF-8");
-        }
-        return text;
+        return bytes == 0 ? "" : in.readText(bytes);
     }
 
     final String readName(int bytes) throws TProtocolException {
@@ -155,16 +136,12 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
                     TProtocolException.SIZE_LIMIT,
                     "method name of " + bytes + " bytes; up to " + MethodNames.BYTES_MAX + " are allowed");
         }
-        require(bytes);
-        String known = names.find(buffer, bytes);
-        return known != null ? known : names.add(readText(bytes));
+        return in.readName(bytes);
     }
 
     final ByteBuffer readBytes(int bytes) throws TProtocolException {
         checkBytes(bytes);
-        byte[] copy = new byte[bytes];
-        buffer.readBytes(copy);
-        return ByteBuffer.wrap(copy);
+        return ByteBuffer.wrap(in.readBytes(bytes));
     }
 
     /** Fields are immutable: the common ones exist once. */
@@ -185,46 +162,34 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
 
     // ------------------------------------------------------------ what both protocols share in writing
 
-    /** Refuses to go on where the message would grow past its limit. */
-    final void room(int bytes) throws MessageTooLong {
-        if ((long) buffer.writerIndex() - writeStart + bytes > limits.frameBytesMax()) {
-            throw new MessageTooLong(limits.frameBytesMax());
-        }
-    }
-
     abstract void writeLength(int bytes) throws TException;
 
-    /** Writes a whole struct, of which the bytes are at hand. */
-    final void writeEncoded(byte[] struct) throws MessageTooLong {
-        room(struct.length);
-        buffer.writeBytes(struct);
+    @Override
+    public final void writeMessageEnd() {
+        out.flush();
     }
 
-    /** Where the next byte goes. */
-    final int position() {
-        return buffer.writerIndex();
-    }
-
-    /** A copy of what was written from a position on. */
-    final byte[] writtenSince(int position) {
-        byte[] copy = new byte[buffer.writerIndex() - position];
-        buffer.getBytes(position, copy);
-        return copy;
+    /** The name of a method, which mostly is that of the message before. */
+    final void writeName(String name) throws TException {
+        if (!name.equals(writtenName)) {
+            writtenName = name;
+            writtenNameBytes = name.getBytes(StandardCharsets.UTF_8);
+        }
+        writeLength(writtenNameBytes.length);
+        out.writeBytes(writtenNameBytes);
     }
 
     @Override
     public final void writeString(String text) throws TException {
-        room(text.length());
+        out.room(text.length());
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         // A lone surrogate becomes a question mark. Decoding all is faster than a look at each character.
-        if ((bytes.length != text.length() || holdsQuestionMark(bytes))
-                && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+        if (holdsQuestionMark(bytes) && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
             throw new TProtocolException(
                     TProtocolException.INVALID_DATA, "text with a lone surrogate has no UTF-8 form");
         }
         writeLength(bytes.length);
-        room(bytes.length);
-        buffer.writeBytes(bytes);
+        out.writeBytes(bytes);
     }
 
     /** Eight bytes at once: one of them is zero where it was a question mark (Warren, Hacker's Delight, section 6-1). */
@@ -248,21 +213,18 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
     public final void writeBinary(ByteBuffer bytes) throws TException {
         int length = bytes.remaining();
         writeLength(length);
-        room(length);
-        buffer.writeBytes(bytes.duplicate());
+        out.writeBytes(bytes.duplicate());
     }
 
     @Override
     public final void writeUuid(UUID uuid) throws TException {
-        room(16);
-        buffer.writeLong(uuid.getMostSignificantBits());
-        buffer.writeLong(uuid.getLeastSignificantBits());
+        out.writeLong(uuid.getMostSignificantBits());
+        out.writeLong(uuid.getLeastSignificantBits());
     }
 
     @Override
     public final UUID readUuid() throws TException {
-        require(16);
-        return new UUID(buffer.readLong(), buffer.readLong());
+        return new UUID(in.readLong(), in.readLong());
     }
 
     // ------------------------------------------------------------ what takes no bytes
@@ -287,9 +249,6 @@ abstract sealed class WireProtocol extends TProtocol permits BinaryWire, Compact
     public final void readSetEnd() {
         leave();
     }
-
-    @Override
-    public final void writeMessageEnd() {}
 
     @Override
     public final void writeFieldEnd() {}

@@ -54,6 +54,7 @@ class WireProtocolTest {
             protocol.writeTo(out);
             protocol.writeMessageBegin(new TMessage("method", TMessageType.CALL, -5));
             struct.write(protocol);
+            protocol.writeMessageEnd();
             assertThat(ByteBufUtil.getBytes(out)).isEqualTo(stock(form, struct));
         }
     }
@@ -74,6 +75,7 @@ class WireProtocolTest {
             protocol.writeTo(out);
             protocol.writeMessageBegin(new TMessage("method", TMessageType.CALL, -5));
             kept.write(protocol);
+            protocol.writeMessageEnd();
             assertThat(ByteBufUtil.getBytes(out)).isEqualTo(stock(form, plain));
             assertThat(stock(form, kept)).isEqualTo(stock(form, plain));
         }
@@ -87,7 +89,8 @@ class WireProtocolTest {
         protocol.writeTo(out);
         peer.write(protocol);
         assertThatThrownBy(() -> peer.write(protocol)).isInstanceOf(MessageTooLong.class);
-        assertThat(out.readableBytes()).isLessThan(1_000);
+        protocol.writeMessageEnd();
+        assertThat(out.readableBytes()).isBetween(500, 999);
     }
 
     private static Instance instance(String id, Map<String, String> metadata) {
@@ -113,7 +116,7 @@ class WireProtocolTest {
             TBase<?, ?> read = Structs.empty(struct);
             read.read(protocol);
             assertThat(read).isEqualTo(struct);
-            assertThat(protocol.buffer.isReadable()).isFalse();
+            assertThat(protocol.in.bytesLeft()).isZero();
         }
     }
 
@@ -190,7 +193,9 @@ class WireProtocolTest {
                 } catch (TException e) {
                     throw new AssertionError("seed " + seed + ": scanned but not read: " + e.getMessage(), e);
                 }
-                assertThat(bytes.readerIndex()).as("seed %d", seed).isEqualTo(length);
+                assertThat(bytes.writerIndex() - protocol.in.bytesLeft())
+                        .as("seed %d", seed)
+                        .isEqualTo(length);
                 readable++;
             }
         }
@@ -209,6 +214,7 @@ class WireProtocolTest {
                 ByteBuf out = Unpooled.buffer();
                 protocol.writeTo(out);
                 protocol.writeString(good);
+                protocol.writeMessageEnd();
                 protocol.readFrom(out);
                 assertThat(protocol.readString()).isEqualTo(good);
             }
@@ -225,6 +231,7 @@ class WireProtocolTest {
             ByteBuf out = Unpooled.buffer();
             protocol.writeTo(out);
             protocol.writeString(text);
+            protocol.writeMessageEnd();
             protocol.readFrom(out);
             assertThat(protocol.readString()).isEqualTo(text);
         }
@@ -265,12 +272,47 @@ class WireProtocolTest {
     @Test
     void methodNamesAreFoundByTheirBytes() throws Exception {
         MethodNames names = new MethodNames();
-        ByteBuf bytes = Unpooled.copiedBuffer("ownersowner\u00e9", StandardCharsets.ISO_8859_1);
-        assertThat(names.find(bytes, 6)).isNull();
+        byte[] bytes = "ownersowner\u00e9".getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(names.find(bytes, 0, 6)).isNull();
         String name = names.add("owners");
-        assertThat(names.find(bytes, 6)).isSameAs(name);
-        assertThat(bytes.readerIndex()).isEqualTo(6);
+        assertThat(names.find(bytes, 0, 6)).isSameAs(name);
         names.add("owner\u00e9");
-        assertThat(names.find(bytes, 6)).isNull();
+        assertThat(names.find(bytes, 6, 6)).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNFRAMED_BINARY", "UNFRAMED_COMPACT"})
+    void everyFieldMayLieAcrossTheEndOfAWindow(WireForm form) throws Exception {
+        WireProtocol protocol = WireProtocol.of(form.compact(), LIMITS);
+        Instance behind = instance("two-2", Map.of("colour", "gr\u00FCn"));
+        for (int bytes = MessageInput.WINDOW_BYTES - 400; bytes < MessageInput.WINDOW_BYTES + 10; bytes++) {
+            var front = WireInstance.toPeer(instance("one-1", Map.of("text", "x".repeat(bytes))));
+            KeptPeer kept = new KeptPeer(behind);
+            DiscoveryResult plain =
+                    new DiscoveryResult(List.of(front, WireInstance.toPeer(behind), WireInstance.toPeer(behind)));
+            ByteBuf out = Unpooled.buffer();
+            protocol.writeTo(out);
+            protocol.writeMessageBegin(new TMessage("method", TMessageType.CALL, -5));
+            new DiscoveryResult(List.of(front, kept, kept)).write(protocol);
+            protocol.writeMessageEnd();
+            assertThat(ByteBufUtil.getBytes(out)).isEqualTo(stock(form, plain));
+
+            protocol.readFrom(out);
+            protocol.readMessageBegin();
+            DiscoveryResult read = new DiscoveryResult();
+            read.read(protocol);
+            assertThat(read).isEqualTo(plain);
+            assertThat(protocol.in.bytesLeft()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, MessageInput.WINDOW_BYTES, 20_000})
+    void messageMayHaveAsManyBytesAsItsLimitAndNoMore(int bytesMax) throws Exception {
+        WireProtocol protocol = WireProtocol.of(false, new MessageLimits(bytesMax, bytesMax, 100, 10));
+        protocol.writeTo(Unpooled.buffer());
+        protocol.writeString("x".repeat(bytesMax - Integer.BYTES - 1));
+        protocol.writeFieldStop();
+        assertThatThrownBy(protocol::writeFieldStop).isInstanceOf(MessageTooLong.class);
     }
 }

@@ -72,6 +72,7 @@ public class CodecMicro {
     private ByteBuf written(TBase<?, ?> message) throws TException {
         protocol.writeTo(out.clear());
         message.write(protocol);
+        protocol.writeMessageEnd();
         protocol.done();
         return out;
     }

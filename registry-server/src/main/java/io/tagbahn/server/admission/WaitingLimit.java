@@ -29,6 +29,9 @@ public final class WaitingLimit {
     private final long fastNanos;
     private double limit;
     private int waiting;
+    /** What part of the limit is used; read for every call, so without the lock. */
+    private volatile double used;
+
     private int waitingMost;
     private long windowNanos;
     private boolean begun;
@@ -52,13 +55,14 @@ public final class WaitingLimit {
     }
 
     /** Whether another call of this criticality finds room. */
-    public synchronized boolean hasRoom(Criticality criticality) {
-        return waiting < (criticality == Criticality.SHEDDABLE ? limit * SHEDDABLE_PART : limit);
+    public boolean hasRoom(Criticality criticality) {
+        return used < (criticality == Criticality.SHEDDABLE ? SHEDDABLE_PART : 1);
     }
 
     /** A call begins to wait. */
     public synchronized void begin() {
         waiting++;
+        used = waiting / limit;
         waitingMost = Math.max(waitingMost, waiting);
     }
 
@@ -74,6 +78,7 @@ public final class WaitingLimit {
         if (nowNanos - windowNanos >= WINDOW_NANOS && ended >= ENDED_MIN) {
             closeWindow(nowNanos);
         }
+        used = waiting / limit;
     }
 
     private void closeWindow(long nowNanos) {
