@@ -7,6 +7,7 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A host that callers connect to, in one canonical spelling: IPv4 as a dotted quad, IPv6 without brackets as RFC 5952
@@ -17,7 +18,6 @@ import java.util.regex.Pattern;
  */
 public final class Host {
 
-    private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
     private static final Pattern LABEL = Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?");
     private static final int NAME_CHARS_MAX = 253;
     private static final int TEXT_CHARS_MAX = 300;
@@ -43,23 +43,39 @@ public final class Host {
         if (bracketed) {
             throw new InvalidArgument("host", "only an IPv6 address may stand in brackets");
         }
-        if (IPV4.matcher(bare).matches()) {
-            return ofIpv4(bare);
-        }
-        return ofName(bare);
+        int[] quad = dottedQuad(bare);
+        return quad == null ? ofName(bare) : ofIpv4(bare, quad);
     }
 
-    private static Host ofIpv4(String text) {
+    /** Four numbers of up to three digits without a zero in front, with dots between; null for any other text. */
+    private static int @Nullable [] dottedQuad(String text) {
+        int[] parts = new int[4];
+        int part = 0;
+        int digits = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '.' && digits > 0 && part < 3) {
+                part++;
+                digits = 0;
+            } else if (c >= '0' && c <= '9' && digits < 3 && (digits == 0 || parts[part] > 0)) {
+                parts[part] = parts[part] * 10 + (c - '0');
+                digits++;
+            } else {
+                return null;
+            }
+        }
+        return part == 3 && digits > 0 ? parts : null;
+    }
+
+    private static Host ofIpv4(String text, int[] parts) {
         byte[] bytes = new byte[4];
-        String[] parts = text.split("\\.", -1);
         for (int i = 0; i < 4; i++) {
-            int part = Integer.parseInt(parts[i]);
-            if (part > 255) {
+            if (parts[i] > 255) {
                 throw new InvalidArgument("host", "not an IPv4 address: each part is 0..255");
             }
-            bytes[i] = (byte) part;
+            bytes[i] = (byte) parts[i];
         }
-        return ofAddress(bytes);
+        return new Host(text, Optional.of(inetAddress(bytes)));
     }
 
     private static Host ofIpv6(String text) {
@@ -102,10 +118,14 @@ public final class Host {
 
     /** The host with this address: 4 or 16 bytes in network byte order. */
     public static Host ofAddress(byte[] bytes) {
+        InetAddress address = inetAddress(bytes);
+        String value = address instanceof Inet4Address ? address.getHostAddress() : rfc5952(address.getAddress());
+        return new Host(value, Optional.of(address));
+    }
+
+    private static InetAddress inetAddress(byte[] bytes) {
         try {
-            InetAddress address = InetAddress.getByAddress(bytes);
-            String value = address instanceof Inet4Address ? address.getHostAddress() : rfc5952(address.getAddress());
-            return new Host(value, Optional.of(address));
+            return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("an address of " + bytes.length + " bytes", e);
         }

@@ -95,7 +95,8 @@ public record Iri(String value) implements Tag, Term {
     }
 
     static boolean isHttp(String text, int colon) {
-        return (colon == 4 || colon == 5) && text.regionMatches(true, 0, "https", 0, colon);
+        return text.startsWith("http:")
+                || ((colon == 4 || colon == 5) && text.regionMatches(true, 0, "https", 0, colon));
     }
 
     static boolean isHexPair(String text, int at) {
@@ -120,7 +121,8 @@ public record Iri(String value) implements Tag, Term {
         }
         int start = colon + 3;
         int end = authorityEnd(text, start);
-        int host = Math.max(start, text.lastIndexOf('@', end - 1) + 1);
+        // Searching forwards is many times as fast, and hardly any has a user.
+        int host = text.indexOf('@') < 0 ? start : Math.max(start, text.lastIndexOf('@', end - 1) + 1);
         int port = host < end && text.charAt(host) == '[' ? text.indexOf(']', host) + 1 : text.indexOf(':', host);
         if (port < 0 || port > end) {
             port = end;

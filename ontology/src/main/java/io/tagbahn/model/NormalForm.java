@@ -38,11 +38,11 @@ final class NormalForm {
     }
 
     /**
-     * Whether one look at each character tells that nothing can be wrong: nearly all IRIs end here, and every tag of
+     * Whether a quick look tells that nothing can be wrong: nearly all IRIs end here, and every tag of
      * every registration comes by.
      */
     private static boolean isPlain(String iri, int colon) {
-        int length = iri.length();
+
         int authorityEnd = iri.startsWith("//", colon + 1) ? Iri.authorityEnd(iri, colon + 3) : colon;
         for (int i = 0; i < authorityEnd; i++) {
             char c = iri.charAt(i);
@@ -50,15 +50,7 @@ final class NormalForm {
                 return false;
             }
         }
-        char before = ':';
-        for (int i = 0; i < length; i++) {
-            char c = iri.charAt(i);
-            if (c >= 0x80 || c == '%' || (c == '.' && before == '/')) {
-                return false;
-            }
-            before = c;
-        }
-        return true;
+        return iri.indexOf('%') < 0 && !iri.contains("/.") && isAscii(iri);
     }
 
     private static void checkAuthority(String iri, int colon, List<String> found) {
@@ -125,6 +117,10 @@ final class NormalForm {
     }
 
     private static boolean isAscii(String text) {
-        return text.chars().allMatch(c -> c < 0x80);
+        int all = 0;
+        for (int i = 0; i < text.length(); i++) {
+            all |= text.charAt(i);
+        }
+        return all < 0x80;
     }
 }

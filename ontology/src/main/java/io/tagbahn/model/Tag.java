@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * What an instance registers under and is found by: an IRI (a concept or a property), a statement, or a plain name.
@@ -27,6 +29,26 @@ public sealed interface Tag permits Iri, Statement, ServiceName {
      * @throws InvalidArgument with field {@code tag}, where the text is none of these
      */
     static Tag parse(String text) {
-        return TagText.tag(text);
+        return TagText.tag(text, null);
+    }
+
+    /**
+     * The tags of a list, in its order.
+     *
+     * @throws InvalidArgument about the first text that is none, with the field {@code field[index]}
+     */
+    static List<Tag> parseAll(String field, List<String> texts) {
+        List<Tag> tags = new ArrayList<>(texts.size());
+        Statement before = null;
+        for (String text : texts) {
+            try {
+                Tag tag = TagText.tag(text, before);
+                before = tag instanceof Statement statement ? statement : before;
+                tags.add(tag);
+            } catch (InvalidArgument e) {
+                throw e.at(field + "[" + tags.size() + "]");
+            }
+        }
+        return tags;
     }
 }

@@ -2,23 +2,26 @@
 package io.tagbahn.model;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What the text of a tag or of a pattern stands for. */
 final class TagText {
 
     private TagText() {}
 
-    static Tag tag(String text) {
+    /** @param before stands in front of it in a list: most share their subject with that, and many their predicate */
+    static Tag tag(String text, @Nullable Statement before) {
         checkSize("tag", text);
         if (text.charAt(0) != '<') {
             return bare(text);
         }
         TermReader reader = new TermReader("tag", text, false);
-        Iri first = reader.subject().orElseThrow();
+        Iri first = reader.subject(before == null ? null : before.subject()).orElseThrow();
         if (reader.atEnd()) {
             return first;
         }
-        Iri predicate = reader.predicate().orElseThrow();
+        Iri predicate =
+                reader.predicate(before == null ? null : before.predicate()).orElseThrow();
         Statement statement = new Statement(first, predicate, reader.object().orElseThrow());
         reader.end();
         if (statement.spellingCharsMax() > Tag.BYTES_MAX / 3) {
@@ -38,12 +41,12 @@ final class TagText {
             return new TagPattern.Concept(new Iri(text));
         }
         TermReader reader = new TermReader("pattern", text, true);
-        Optional<Iri> subject = reader.subject();
+        Optional<Iri> subject = reader.subject(null);
         if (reader.atEnd()) {
             return new TagPattern.Concept(subject.orElseThrow(
                     () -> new InvalidArgument("pattern", "* asks for everything: ask serviceNames for that")));
         }
-        Optional<Iri> predicate = reader.predicate();
+        Optional<Iri> predicate = reader.predicate(null);
         Optional<Term> object = reader.object();
         reader.end();
         TagPattern pattern = new TagPattern.Shape(subject, predicate, object);

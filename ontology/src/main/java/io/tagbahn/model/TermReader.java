@@ -2,6 +2,7 @@
 package io.tagbahn.model;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over a line of N-Triples terms (RDF 1.1 N-Triples), where {@code a} may stand for rdf:type and, in patterns,
@@ -24,13 +25,13 @@ final class TermReader {
         this.open = open;
     }
 
-    /** The next term, absent for {@code *}. */
-    Optional<Iri> subject() {
-        return isOpen() ? Optional.empty() : Optional.of(iri("the subject"));
+    /** The next term, absent for {@code *}; where it is the likely one, it isn't checked again. */
+    Optional<Iri> subject(@Nullable Iri likely) {
+        return isOpen() ? Optional.empty() : Optional.of(iri("the subject", likely));
     }
 
-    /** The next term, absent for {@code *}. */
-    Optional<Iri> predicate() {
+    /** The next term, absent for {@code *}; where it is the likely one, it isn't checked again. */
+    Optional<Iri> predicate(@Nullable Iri likely) {
         if (isOpen()) {
             return Optional.empty();
         }
@@ -39,7 +40,7 @@ final class TermReader {
             skipBlanks();
             return Optional.of(Statement.RDF_TYPE);
         }
-        return Optional.of(iri("the predicate"));
+        return Optional.of(iri("the predicate", likely));
     }
 
     /** The next term, absent for {@code *}. */
@@ -47,7 +48,7 @@ final class TermReader {
         if (isOpen()) {
             return Optional.empty();
         }
-        return Optional.of(peek() == '"' ? literal() : iri("the object"));
+        return Optional.of(peek() == '"' ? literal() : iri("the object", null));
     }
 
     boolean atEnd() {
@@ -74,7 +75,7 @@ final class TermReader {
         return true;
     }
 
-    private Iri iri(String role) {
+    private Iri iri(String role, @Nullable Iri likely) {
         int start = at;
         if (atEnd()) {
             throw new InvalidArgument(field, "ends where " + role + " should be, at offset " + at);
@@ -95,7 +96,7 @@ final class TermReader {
         }
         Iri iri;
         try {
-            iri = new Iri(value);
+            iri = likely != null && likely.value().equals(value) ? likely : new Iri(value);
         } catch (InvalidArgument e) {
             throw new InvalidArgument(field, "at offset " + start + ", " + role + " " + e.reason());
         }
@@ -164,7 +165,7 @@ final class TermReader {
             }
         } else if (text.startsWith("^^", at)) {
             at += 2;
-            return Literal.of(lexical, iri("the datatype"));
+            return Literal.of(lexical, iri("the datatype", null));
         } else {
             literal = Literal.of(lexical);
         }

@@ -38,6 +38,9 @@ final class Text {
         if (text.isEmpty()) {
             throw new InvalidArgument(field, "empty; 1.." + bytesMax + " bytes of UTF-8 are allowed");
         }
+        if (text.length() <= bytesMax && isPrintableAscii(text)) {
+            return text;
+        }
         // A char is at least one byte: refuse the huge before looking at each of its characters.
         int bytes = text.length() > bytesMax ? text.length() : utf8Bytes(text);
         if (bytes > bytesMax) {
@@ -53,6 +56,16 @@ final class Text {
             }
         }
         return text;
+    }
+
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < 0x20 || c >= 0x7F) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean isControl(char c) {
@@ -72,9 +85,10 @@ final class Text {
     }
 
     private static int compareCodePoints(String a, String b) {
-        // Without pairs characters compare as code points do, and String's own comparison is many times as fast.
-        if (isWithoutPairs(a) && isWithoutPairs(b)) {
-            return a.compareTo(b);
+        // String's own comparison is many times as fast, and errs only by putting a text with a pair first.
+        int order = a.compareTo(b);
+        if (order == 0 || isWithoutPairs(order < 0 ? a : b)) {
+            return order;
         }
         int shared = Math.min(a.length(), b.length());
         for (int i = 0; i < shared; i++) {

@@ -301,4 +301,20 @@ class TagTest {
         String spelling = Tag.parse("<urn:s> <urn:p> " + literal).spelling();
         return spelling.substring("<urn:s> <urn:p> ".length());
     }
+
+    @Test
+    void tagsOfAListAreWhatEachIsByItself() {
+        List<String> texts = List.of(
+                "<urn:a> <urn:p> <urn:b>",
+                "<urn:a> <urn:p> <URN:c>",
+                "<urn:ab> <URN:p> <urn:b>",
+                "books",
+                "<urn:ab>",
+                "<URN:a> a <urn:b>");
+
+        List<Tag> tags = Tag.parseAll("tags", texts);
+
+        assertThat(tags).isEqualTo(texts.stream().map(Tag::parse).toList());
+        assertThat(tags).allMatch(tag -> TagWarning.allOf(tag, tags.get(0)).equals(TagWarning.allOf(tag)));
+    }
 }

@@ -7,7 +7,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
-import io.tagbahn.wire.WireLease;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -107,7 +106,7 @@ public final class Registration implements AutoCloseable {
      * @throws InvalidArgument where one of them is no tag, with its index
      */
     public LeaseGrant updateTags(String... tags) {
-        return updateTags(WireLease.tags("tags", List.of(tags)));
+        return updateTags(Tag.parseAll("tags", List.of(tags)));
     }
 
     /** Without blocking, {@link #updateTags(List)}. */

@@ -20,7 +20,6 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.wire.WireLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +81,7 @@ public final class RegistryClient implements AutoCloseable {
     public Registration register(String serviceName, String address, String... tags) {
         return register(
                 Instance.of(new ServiceName(serviceName), HostPort.parse(address)),
-                WireLease.tags("tags", List.of(tags)));
+                Tag.parseAll("tags", List.of(tags)));
     }
 
     /** Registers an instance and keeps it registered; see {@link #register(Instance, List, RegistrationListener)}. */
@@ -173,7 +172,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private CompletableFuture<TagPeers> tagDiscovered(List<String> tags) {
         List<String> asked = List.copyOf(tags);
-        WireLease.tags("serviceTags", asked); // refuses what the registry would refuse, without asking it
+        Tag.parseAll("serviceTags", asked); // refuses what the registry would refuse, without asking it
         return runtime.kept().answer(new Question.Tagged(asked));
     }
 
@@ -215,7 +214,7 @@ public final class RegistryClient implements AutoCloseable {
      */
     public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
         List<String> asked = List.copyOf(tags);
-        WireLease.tags("serviceTags", asked);
+        Tag.parseAll("serviceTags", asked);
         return Watch.telling(
                 runtime.loops(), runtime.callbacks(), new WatchedTarget.Tags(asked), Watched::tags, listener);
     }

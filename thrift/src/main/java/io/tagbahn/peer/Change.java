@@ -12,6 +12,11 @@ public sealed interface Change {
 
     long generation();
 
+    /** Those that it names; a removal names none. */
+    default List<String> entries() {
+        return List.of();
+    }
+
     /**
      * The whole record of a registration, for a home.
      *

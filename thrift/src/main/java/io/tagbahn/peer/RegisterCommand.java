@@ -25,6 +25,16 @@ public record RegisterCommand(
         for (Tag tag : request.tags()) {
             all.add(tag.spelling());
         }
+        return new RegisterCommand(
+                request.instance(), inOrder(all), request.lease(), request.mode(), request.generation());
+    }
+
+    /** The same with other tags, which are in their canonical spellings, in any order. */
+    public RegisterCommand withTags(List<String> newTags) {
+        return new RegisterCommand(instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation);
+    }
+
+    private static List<String> inOrder(List<String> all) {
         all.sort(Tag.SPELLING_ORDER);
         List<String> tags = new ArrayList<>(all.size());
         for (String tag : all) {
@@ -32,7 +42,7 @@ public record RegisterCommand(
                 tags.add(tag);
             }
         }
-        return new RegisterCommand(request.instance(), tags, request.lease(), request.mode(), request.generation());
+        return tags;
     }
 
     /** What an instance is found under once this has replaced whatever there was: its name and the tags, in their order. */

@@ -63,10 +63,11 @@ public final class WireErrors {
     /** The error that the result of a method holds; absent where the call succeeded. */
     public static <F extends TFieldIdEnum, R extends TBase<R, F>> Optional<RegistryException> error(
             TBase<R, F> result) {
+        F success = result.fieldForId(0);
+        if (success != null && result.isSet(success)) {
+            return Optional.empty();
+        }
         for (TFieldIdEnum declared : fields(result.getClass()).keySet()) {
-            if (declared.getThriftFieldId() == 0) {
-                continue; // the success value
-            }
             F field = result.fieldForId(declared.getThriftFieldId());
             if (result.isSet(field) && result.getFieldValue(field) instanceof TException error) {
                 return Optional.of(fromWire(error));

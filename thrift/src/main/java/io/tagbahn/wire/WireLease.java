@@ -38,7 +38,7 @@ public final class WireLease {
     public static RegisterRequest fromWire(RegisterQuery wire) {
         return new RegisterRequest(
                 WireInstance.fromWire(wire.getInstance()),
-                tags("serviceTags", wire.getServiceTags()),
+                Tag.parseAll("serviceTags", wire.getServiceTags()),
                 lease(wire),
                 fromWire(wire.getMode()),
                 generation(wire));
@@ -90,19 +90,6 @@ public final class WireLease {
         return wire.isSetGeneration() ? OptionalLong.of(wire.getGeneration()) : OptionalLong.empty();
     }
 
-    /** Parses tags in order; the first bad one is reported as {@code field[index]}. */
-    public static List<Tag> tags(String field, List<String> texts) {
-        List<Tag> tags = new ArrayList<>(texts.size());
-        for (int i = 0; i < texts.size(); i++) {
-            try {
-                tags.add(Tag.parse(texts.get(i)));
-            } catch (InvalidArgument e) {
-                throw e.at(field + "[" + i + "]");
-            }
-        }
-        return tags;
-    }
-
     public static io.tagbahn.thrift.LeaseGrant toWire(LeaseGrant grant) {
         io.tagbahn.thrift.LeaseGrant wire = new io.tagbahn.thrift.LeaseGrant(
                 grant.instanceId().value(),
@@ -143,13 +130,17 @@ public final class WireLease {
      */
     public static LeaseRef fromWire(String field, io.tagbahn.thrift.LeaseRef wire) {
         try {
-            if (wire.getGeneration() < 0) {
-                throw new InvalidArgument("generation", wire.getGeneration() + " is not within 0..");
-            }
-            return new LeaseRef(id(wire.getInstanceId()), wire.getGeneration());
+            return lease(wire);
         } catch (InvalidArgument e) {
             throw e.within(field);
         }
+    }
+
+    private static LeaseRef lease(io.tagbahn.thrift.LeaseRef wire) {
+        if (wire.getGeneration() < 0) {
+            throw new InvalidArgument("generation", wire.getGeneration() + " is not within 0..");
+        }
+        return new LeaseRef(id(wire.getInstanceId()), wire.getGeneration());
     }
 
     private static InstanceId id(String text) {
@@ -161,9 +152,18 @@ public final class WireLease {
     }
 
     public static List<LeaseRef> fromWire(HeartbeatQuery wire) {
-        List<LeaseRef> leases = new ArrayList<>(wire.getLeasesSize());
-        for (int i = 0; i < wire.getLeasesSize(); i++) {
-            leases.add(fromWire("leases[" + i + "]", wire.getLeases().get(i)));
+        return leases("leases", wire.getLeases());
+    }
+
+    /** @throws InvalidArgument naming the field and the place in the list */
+    public static List<LeaseRef> leases(String field, List<io.tagbahn.thrift.LeaseRef> wire) {
+        List<LeaseRef> leases = new ArrayList<>(wire.size());
+        for (int i = 0; i < wire.size(); i++) {
+            try {
+                leases.add(lease(wire.get(i)));
+            } catch (InvalidArgument e) {
+                throw e.within(field + "[" + i + "]");
+            }
         }
         return leases;
     }

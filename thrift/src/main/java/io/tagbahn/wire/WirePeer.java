@@ -4,7 +4,6 @@ package io.tagbahn.wire;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.peer.Applied;
 import io.tagbahn.peer.Checked;
@@ -160,16 +159,9 @@ public final class WirePeer {
     public static Renewed fromWire(io.tagbahn.thrift.peer.Renewed wire) {
         return new Renewed(
                 fromWire(wire.getNode()),
-                new HeartbeatResult(leases("unknown", wire.getUnknown()), leases("superseded", wire.getSuperseded())));
-    }
-
-    /** @throws InvalidArgument naming the field and the place in the list */
-    public static List<LeaseRef> leases(String field, List<io.tagbahn.thrift.LeaseRef> wire) {
-        List<LeaseRef> leases = new ArrayList<>(wire.size());
-        for (int i = 0; i < wire.size(); i++) {
-            leases.add(WireLease.fromWire(field + "[" + i + "]", wire.get(i)));
-        }
-        return leases;
+                new HeartbeatResult(
+                        WireLease.leases("unknown", wire.getUnknown()),
+                        WireLease.leases("superseded", wire.getSuperseded())));
     }
 
     public static io.tagbahn.thrift.peer.LeasesLeft toWire(LeasesLeft left) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -66,7 +67,7 @@ final class RegistrationSource {
         if (config.instanceId() != null) {
             instance = instance.withId(new InstanceId(config.instanceId()));
         }
-        return new TagbahnRegistration(instance, WireLease.tags("tagbahn.registration.tags", config.tags()));
+        return new TagbahnRegistration(instance, Tag.parseAll("tagbahn.registration.tags", config.tags()));
     }
 
     private ServiceName serviceName() {

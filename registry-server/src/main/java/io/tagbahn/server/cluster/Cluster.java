@@ -99,7 +99,8 @@ public final class Cluster implements AutoCloseable {
                 config.copyBytesMax());
         this.peers = new Peers(own, connect);
         Copying copying = new Copying(config.copyBytesMax());
-        this.coordinator = new Coordinator(replica, state, peers, hints, copying, config.peerTimeout(), ticker, clock);
+        this.coordinator =
+                new Coordinator(replica, state, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
         this.repairs = new RepairRounds(
                 new Repairer(state, replica, peers, copying, ticker), config.repairInterval(), timer, random);
         state.onReunion(repairs::reunited);

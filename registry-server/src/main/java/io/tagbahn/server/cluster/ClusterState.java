@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.peer.NodeView;
-import io.tagbahn.server.replication.Owners;
-import io.tagbahn.server.replication.Shares;
 import io.tagbahn.server.ring.Ring;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.store.Held;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -267,38 +263,6 @@ final class ClusterState {
         return !refitted || !view().isStable();
     }
 
-    /** Who should hold what once all is as it should be. */
-    Shares shares() {
-        ClusterView now = view();
-        return new Shares(new Owners() {
-            @Override
-            public Collection<String> homes(InstanceId id) {
-                return now.futureHomes(id);
-            }
-
-            @Override
-            public Collection<String> owners(String entry) {
-                return now.futureOwners(entry);
-            }
-        });
-    }
-
-    /** Who should hold what for reads and writes to find it now. */
-    Shares presentShares() {
-        ClusterView now = view();
-        return new Shares(new Owners() {
-            @Override
-            public Collection<String> homes(InstanceId id) {
-                return now.presentHomes(id);
-            }
-
-            @Override
-            public Collection<String> owners(String entry) {
-                return now.presentOwners(entry);
-            }
-        });
-    }
-
     synchronized void update() {
         long nowNanos = ticker.getAsLong();
         recent.removeIf(ring -> ring.untilNanos() - nowNanos <= 0);
@@ -404,8 +368,8 @@ final class ClusterState {
         long refit = ++refits;
         long deadlineNanos = ticker.getAsLong() + WALK_DEADLINE.toNanos();
         CompletionStage<Void> owned = replica.write(deadlineNanos, (store, at) -> {
-            if (now.isAlone()) {
-                store.ownAll();
+            if (now.isAlone() || now.ownsAllForWrites()) {
+                store.ownAll(!now.isAlone());
             } else {
                 store.own(now::ownsForWrites, true);
             }

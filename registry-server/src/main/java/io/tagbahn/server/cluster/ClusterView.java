@@ -4,6 +4,9 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
+import io.tagbahn.server.replication.Digests;
+import io.tagbahn.server.replication.Owners;
+import io.tagbahn.server.replication.Shares;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.Ring;
 import io.tagbahn.server.ring.RingMember;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +50,7 @@ public final class ClusterView {
     private final List<Listed> listed;
     private final long hash;
     private final boolean isFilling;
+    private final Digests digests;
 
     /** A ring by which all entries can be listed. */
     final class Listed {
@@ -99,8 +104,9 @@ public final class ClusterView {
             int replicas,
             List<Ring> recent,
             List<Ring> past,
-            Ring likeNext,
-            Ring likeRead) {
+            @Nullable ClusterView before) {
+        Ring likeNext = before == null ? Ring.empty() : before.nextRing();
+        Ring likeRead = before == null ? Ring.empty() : before.readRing();
         this.self = self;
         this.reachable = new LinkedHashMap<>();
         List<RingMember> onNext = new ArrayList<>();
@@ -145,6 +151,9 @@ public final class ClusterView {
         this.all = List.copyOf(all);
         this.hash = hashOf(nextRing);
         this.isFilling = filling;
+        this.digests = before != null && nextRing.equals(likeNext)
+                ? before.digests
+                : new Digests(self, sharesBy(this::futureHomes, this::futureOwners));
     }
 
     /** What stands for a ring between nodes. */
@@ -167,12 +176,12 @@ public final class ClusterView {
      */
     public static ClusterView of(
             String self, List<ClusterMember> members, int replicas, List<Ring> recent, List<Ring> past) {
-        return new ClusterView(self, members, replicas, recent, past, Ring.empty(), Ring.empty());
+        return new ClusterView(self, members, replicas, recent, past, null);
     }
 
     /** What these members come to, made from this view: the less has changed, the less it costs. */
     ClusterView changed(List<ClusterMember> members, List<Ring> recent, List<Ring> past) {
-        return new ClusterView(self, members, replicas(), recent, past, next.ring(), read.ring());
+        return new ClusterView(self, members, replicas(), recent, past, this);
     }
 
     public String self() {
@@ -251,6 +260,36 @@ public final class ClusterView {
         return member != null && member.stage() == Stage.JOINING;
     }
 
+    /** Who should hold what once all is as it should be. */
+    Shares shares() {
+        return digests.shares();
+    }
+
+    /** Who should hold what for reads and writes to find it now. */
+    Shares presentShares() {
+        return sharesBy(this::presentHomes, this::presentOwners);
+    }
+
+    private static Shares sharesBy(
+            Function<InstanceId, Collection<String>> homes, Function<String, Collection<String>> owners) {
+        return new Shares(new Owners() {
+            @Override
+            public Collection<String> homes(InstanceId id) {
+                return homes.apply(id);
+            }
+
+            @Override
+            public Collection<String> owners(String entry) {
+                return owners.apply(entry);
+            }
+        });
+    }
+
+    /** What the writer of the store has worked out by {@link #shares}; views of the same next ring have them in common. */
+    Digests digests() {
+        return digests;
+    }
+
     /** The homes on the ring that is read and on the next one. */
     Set<String> presentHomes(InstanceId id) {
         Set<String> nodes = new LinkedHashSet<>(nextHomes.owners(id.value()));
@@ -301,10 +340,30 @@ public final class ClusterView {
 
     /** The nodes that are told of a change under an entry, in any order. */
     Collection<String> writeOwners(String entry) {
-        if (isStable() && next.isAllOwnAll()) {
-            return next.ring().ids();
-        }
+
         return union(writeOwners, entry);
+    }
+
+    /** The entries by the nodes that are told of changes under them, in the order in which they are given. */
+    Map<String, List<String>> byWriteOwner(List<String> entries) {
+        Map<String, List<String>> owned = new LinkedHashMap<>();
+        if (!entries.isEmpty() && isStable() && next.isAllOwnAll()) {
+            next.ring().ids().forEach(owner -> owned.put(owner, entries));
+            return owned;
+        }
+        for (String entry : entries) {
+            for (String owner : writeOwners(entry)) {
+                owned.computeIfAbsent(owner, node -> new ArrayList<>()).add(entry);
+            }
+        }
+        return owned;
+    }
+
+    /** Whether this node is told of changes under every entry. */
+    boolean ownsAllForWrites() {
+        return writeOwners.stream()
+                .anyMatch(
+                        placement -> placement.isAllOwnAll() && placement.ring().contains(self));
     }
 
     /** The nodes that are told of a change of a record; the first home comes first. */

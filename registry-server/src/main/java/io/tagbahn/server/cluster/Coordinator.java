@@ -55,6 +55,8 @@ public final class Coordinator {
     private final Peers peers;
     private final Telling telling;
     private final Registering registering;
+    private final Additions additions;
+    private final Renewals renewals;
     private final Copying copying;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
@@ -67,6 +69,7 @@ public final class Coordinator {
             Hints hints,
             Copying copying,
             Duration peerTimeout,
+            Timer timer,
             LongSupplier ticker,
             InstantSource clock) {
         this.local = local;
@@ -74,6 +77,9 @@ public final class Coordinator {
         this.peers = peers;
         this.telling = new Telling(state::view, peers, hints, peerTimeout, ticker);
         this.registering = new Registering(peers, telling, this::decide);
+        this.additions = new Additions((command, deadlineNanos) ->
+                registering.register(state.view(), command, deadlineNanos, Registering.Raise.NEVER));
+        this.renewals = new Renewals(this::renew, timer, ticker);
         this.copying = copying;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
@@ -91,7 +97,9 @@ public final class Coordinator {
             return CompletableFuture.failedFuture(joining());
         }
         if (command.generation().isPresent()) {
-            return registering.register(view, command, deadlineNanos, Registering.Raise.NEVER);
+            return command.mode() == RegisterMode.ADD
+                    ? additions.add(command, deadlineNanos)
+                    : registering.register(view, command, deadlineNanos, Registering.Raise.NEVER);
         }
         long nowMillis = clock.millis();
         return registering.register(
@@ -150,9 +158,7 @@ public final class Coordinator {
     private static Map<String, Change> removals(ClusterView view, Change.Removal removal, Collection<String> entries) {
         Map<String, Change> removals = new LinkedHashMap<>();
         view.homes(removal.id()).forEach(node -> removals.put(node, removal));
-        for (String entry : entries) {
-            view.writeOwners(entry).forEach(node -> removals.put(node, removal));
-        }
+        view.byWriteOwner(List.copyOf(entries)).keySet().forEach(node -> removals.put(node, removal));
         return removals;
     }
 
@@ -233,26 +239,29 @@ public final class Coordinator {
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
+        return renewals.renew(leases, deadlineNanos)
+                .thenApply(votes -> votes.result(leases)
+                        .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
+    }
+
+    private CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos) {
+        ClusterView view = state.view();
         Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
         for (LeaseRef lease : leases) {
             for (String home : view.homes(lease.instanceId())) {
                 byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(lease);
             }
         }
-        HeartbeatVotes votes = new HeartbeatVotes(leases);
+        HeartbeatVotes votes = new HeartbeatVotes();
         List<CompletionStage<?>> waited = new ArrayList<>();
         long untilNanos = telling.untilNanos(deadlineNanos);
         byHome.forEach((home, renewed) -> peers.get(home, view)
                 .filter(replica -> !replica.isStalled())
                 .ifPresent(replica -> waited.add(replica.renew(renewed, untilNanos)
                         .thenAccept((Renewed answer) -> votes.count(home, renewed, answer)))));
-        return Settled.all(waited).thenCompose(done -> {
-            if (!leases.isEmpty() && votes.isEmpty()) {
-                return CompletableFuture.failedFuture(
-                        new NotReady("no home of the leases could be reached", Optional.of(AGAIN)));
-            }
+        return Settled.all(waited).thenApply(done -> {
             repair(view, votes.repairs());
-            return CompletableFuture.completedFuture(votes.result());
+            return votes;
         });
     }
 

@@ -6,10 +6,10 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.peer.Renewed;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,7 +21,6 @@ import java.util.Set;
  */
 final class HeartbeatVotes {
 
-    private final List<LeaseRef> leases;
     private final Map<LeaseRef, Votes> votes = new LinkedHashMap<>();
 
     private static final class Votes {
@@ -34,13 +33,9 @@ final class HeartbeatVotes {
     /** Instances that one home has and another lacks. */
     record Repair(String from, String to, List<InstanceId> ids) {}
 
-    HeartbeatVotes(List<LeaseRef> leases) {
-        this.leases = leases;
-    }
-
     synchronized void count(String home, List<LeaseRef> asked, Renewed said) {
-        Set<LeaseRef> unknown = new HashSet<>(said.result().unknown());
-        Set<LeaseRef> superseded = new HashSet<>(said.result().superseded());
+        Set<LeaseRef> unknown = Set.copyOf(said.result().unknown());
+        Set<LeaseRef> superseded = Set.copyOf(said.result().superseded());
         for (LeaseRef lease : asked) {
             Votes of = votes.computeIfAbsent(lease, unused -> new Votes());
             if (superseded.contains(lease)) {
@@ -54,12 +49,9 @@ final class HeartbeatVotes {
         }
     }
 
-    /** Whether nobody has said anything. */
-    synchronized boolean isEmpty() {
-        return votes.isEmpty();
-    }
-
-    synchronized HeartbeatResult result() {
+    /** What it comes to for some of the leases; absent where nobody has said anything of any of them. */
+    synchronized Optional<HeartbeatResult> result(List<LeaseRef> leases) {
+        boolean answered = leases.isEmpty();
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
         for (LeaseRef lease : leases) {
@@ -67,13 +59,14 @@ final class HeartbeatVotes {
             if (of == null) {
                 continue;
             }
+            answered = true;
             if (of.superseded) {
                 superseded.add(lease);
             } else if (of.unknown && of.renewed.isEmpty()) {
                 unknown.add(lease);
             }
         }
-        return new HeartbeatResult(unknown, superseded);
+        return answered ? Optional.of(new HeartbeatResult(unknown, superseded)) : Optional.empty();
     }
 
     synchronized List<Repair> repairs() {

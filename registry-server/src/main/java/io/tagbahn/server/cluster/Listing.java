@@ -45,6 +45,10 @@ final class Listing {
     }
 
     private EntryPage merged(Collection<EntryList> answers, boolean degraded) {
+        if (answers.size() == 1) {
+            EntryList only = answers.iterator().next();
+            return new EntryPage(only.entries(), only.more(), degraded);
+        }
         PriorityQueue<Cursor> heads = new PriorityQueue<>();
         boolean more = false;
         for (EntryList list : answers) {

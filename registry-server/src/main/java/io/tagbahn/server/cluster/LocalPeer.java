@@ -22,6 +22,7 @@ import io.tagbahn.peer.Renewed;
 import io.tagbahn.peer.TokenPage;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.replication.Batches;
+import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.Shares;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.Deregistered;
@@ -137,12 +138,12 @@ final class LocalPeer implements Replica {
     @Override
     public CompletionStage<Decided> decide(Decision decision, long deadlineNanos) {
         if (decision instanceof Decision.Registration registration) {
-            return replica.write(deadlineNanos, (store, now) -> {
+            return replica.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
                 Granted granted = store.register(registration.command(), now);
                 return decided(granted.generation(), store.held(decision.id(), now), granted.removed());
             });
         } else if (decision instanceof Decision.Deregistration deregistration) {
-            return replica.write(deadlineNanos, (store, now) -> {
+            return replica.write(decision.id(), 0, deadlineNanos, (store, now) -> {
                 Deregistered done = store.deregister(deregistration.lease(), now);
                 return new Decided(state.node(), done.generation(), done.known(), Optional.empty(), done.removed());
             });
@@ -250,7 +251,7 @@ final class LocalPeer implements Replica {
 
     private CopyPages.Asked asked(String asker) {
         NodeView node = state.node();
-        Shares shares = state.presentShares();
+        Shares shares = state.view().presentShares();
         return new CopyPages.Asked(id, asker, node, state.view(), shares, copyBytesMax);
     }
 
@@ -267,21 +268,16 @@ final class LocalPeer implements Replica {
                     new InvalidArgument("buckets", buckets.length + " are not " + Buckets.COUNT));
         }
         NodeView node = state.node();
-        Shares shares = state.shares();
+        Digests digests = state.view().digests();
+        Shares shares = digests.shares();
         List<Integer> different = new ArrayList<>();
         List<Holding> holdings = new ArrayList<>();
         long[] bytes = new long[1];
         long refusals = state.shortfall().refusals();
         return replica.walk(deadlineNanos, (store, bucket, now) -> {
                     List<Holding> here = new ArrayList<>();
-                    long sum = 0;
-                    for (Held held : store.held(bucket, Optional.empty(), now)) {
-                        if (shares.isHome(asker, rank, held.id())) {
-                            Optional<Holding> holding = shares.actual(id, held);
-                            holding.ifPresent(here::add);
-                            sum += holding.map(Shares::inBucket).orElse(0L);
-                        }
-                    }
+                    digests.refresh(store, bucket, now);
+                    long sum = digests.actual(asker, rank, bucket);
                     for (Tombstone gone : store.gone(bucket, now)) {
                         if (!gone.ended() && shares.isHome(asker, rank, gone.id()) && shares.isHome(id, gone.id())) {
                             Holding holding = Shares.holding(gone);
@@ -290,6 +286,11 @@ final class LocalPeer implements Replica {
                         }
                     }
                     if (sum != buckets[bucket] && holdings.size() < HOLDINGS_MAX && bytes[0] < copyBytesMax) {
+                        for (Held held : store.held(bucket, Optional.empty(), now)) {
+                            if (shares.isHome(asker, rank, held.id())) {
+                                shares.actual(id, held).ifPresent(here::add);
+                            }
+                        }
                         different.add(bucket);
                         holdings.addAll(here);
                         here.forEach(holding -> bytes[0] += Batches.bytesOf(holding));

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's own share of the data: the store, with the thread that owns it.
  *
- * <p>Writes queue for that thread. Reads are answered on the caller's thread, without locks. What is written here goes
+ * <p>Writes queue for that thread, but for brief ones that find the store free. Reads are answered on the caller's thread, without locks. What is written here goes
  * nowhere else.
  */
 public final class LocalReplica implements AutoCloseable {
@@ -53,6 +54,9 @@ public final class LocalReplica implements AutoCloseable {
     private static final int BUCKETS_PER_TURN = 64;
     /** Instances after which a turn of a walk ends with the bucket. */
     private static final int INSTANCES_PER_TURN = 1_000;
+
+    /** Entries or leases up to which a write is brief: it takes about as long as reading its call did. */
+    private static final int BRIEF_MAX = 1_024;
 
     private static final Logger log = LoggerFactory.getLogger(LocalReplica.class);
 
@@ -115,17 +119,21 @@ public final class LocalReplica implements AutoCloseable {
 
     /** As {@link RegistrationStore#register}. */
     public CompletionStage<Granted> register(RegisterCommand command, long deadlineNanos) {
-        return writes.submit(deadlineNanos, now -> store.register(command, now));
+        return write(
+                command.instance().id(),
+                command.tags().size(),
+                deadlineNanos,
+                (held, now) -> held.register(command, now));
     }
 
     /** As {@link RegistrationStore#heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
-        return writes.submit(deadlineNanos, now -> store.heartbeat(leases, now));
+        return writes.submit(deadlineNanos, () -> leases.size() <= BRIEF_MAX, now -> store.heartbeat(leases, now));
     }
 
     /** As {@link RegistrationStore#deregister}. */
     public CompletionStage<Deregistered> deregister(LeaseRef lease, long deadlineNanos) {
-        return writes.submit(deadlineNanos, now -> store.deregister(lease, now));
+        return write(lease.instanceId(), 0, deadlineNanos, (held, now) -> held.deregister(lease, now));
     }
 
     /** As {@link RegistrationStore#setStatus}; completes when the word would survive the node. */
@@ -155,6 +163,16 @@ public final class LocalReplica implements AutoCloseable {
         return writes.submit(deadlineNanos, now -> work.apply(store, now));
     }
 
+    /** The same for a change of one instance that names so many entries. */
+    <T> CompletionStage<T> write(
+            InstanceId id, int entries, long deadlineNanos, BiFunction<RegistrationStore, Now, T> work) {
+        return writes.submit(deadlineNanos, () -> isBrief(id, entries), now -> work.apply(store, now));
+    }
+
+    private boolean isBrief(InstanceId id, int entries) {
+        return entries <= BRIEF_MAX && store.entryCount(id) <= BRIEF_MAX;
+    }
+
     /** How what another node says counts. */
     enum Source {
         /** From one that knows what has become of the instance. */
@@ -169,7 +187,9 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     CompletionStage<List<Outcome>> take(List<Change> changes, Function<Change, Source> source, long deadlineNanos) {
-        return writes.submit(deadlineNanos, now -> {
+        BooleanSupplier isBrief = () -> changes.size() == 1
+                && isBrief(changes.get(0).id(), changes.get(0).entries().size());
+        return writes.submit(deadlineNanos, isBrief, now -> {
             List<Outcome> outcomes = new ArrayList<>(changes.size());
             boolean refused = false;
             for (Change change : changes) {

@@ -206,7 +206,7 @@ final class Lookup {
         long begunNanos = ticker.getAsLong();
         CompletionStage<Looked<Peer>> call = node.lookup(question, deadlineNanos);
         Optional<Timer.Scheduled> hedge = Optional.empty();
-        if (!call.toCompletableFuture().isDone()) {
+        if (view.replicas() > 1 && !call.toCompletableFuture().isDone()) {
             hedge = Optional.of(timer.after(times.hedge(), () -> ask(places)));
             synchronized (this) {
                 scheduled.add(hedge.get());

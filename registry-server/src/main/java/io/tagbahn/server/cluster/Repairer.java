@@ -10,6 +10,7 @@ import io.tagbahn.peer.Copies;
 import io.tagbahn.peer.Holding;
 import io.tagbahn.peer.Outcome;
 import io.tagbahn.server.replication.Batches;
+import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.Repair;
 import io.tagbahn.server.replication.Shares;
 import io.tagbahn.server.store.Buckets;
@@ -96,12 +97,17 @@ final class Repairer {
             return CompletableFuture.completedFuture(0);
         }
         long deadlineNanos = ticker.getAsLong() + ROUND_DEADLINE.toNanos();
-        Shares shares = state.shares();
+        Shares shares = view.shares();
+        Digests digests = view.digests();
         Survey survey = new Survey();
         String self = view.self();
         return replica.walk(deadlineNanos, (store, bucket, now) -> {
-                    for (Held held : store.held(bucket, Optional.empty(), now)) {
-                        survey(survey, shares, view, rank, bucket, held);
+                    digests.refresh(store, bucket, now);
+                    for (String node : view.reachable().keySet()) {
+                        survey.digest(node)[bucket] = digests.expected(node, rank, bucket);
+                    }
+                    if (digests.hasMisplaced(bucket)) {
+                        store.held(bucket, Optional.empty(), now).forEach(held -> survey(survey, view, rank, held));
                     }
                     for (Tombstone gone : tombstones(store, shares, self, rank, bucket, now)) {
                         for (String home : shares.expected(gone)) {
@@ -116,7 +122,7 @@ final class Repairer {
                         if (!node.equals(self)
                                 && peer.isPresent()
                                 && !peer.get().isStalled()) {
-                            long[] digest = survey.digests.getOrDefault(node, new long[Buckets.COUNT]);
+                            long[] digest = survey.digest(node);
                             repairs.add(compare(view, shares, rank, peer.get(), digest, deadlineNanos));
                         }
                     }
@@ -130,14 +136,12 @@ final class Repairer {
                 });
     }
 
-    private static void survey(Survey survey, Shares shares, ClusterView view, int rank, int bucket, Held held) {
+    private static void survey(Survey survey, ClusterView view, int rank, Held held) {
         if (rank == 0 && !held.posted().stream().allMatch(view::ownsForWrites)) {
             survey.strays.add(held.id());
         }
-        boolean first = shares.isHome(view.self(), rank, held.id());
-        if (held.home() && first) {
-            shares.expected(held).forEach((node, holding) -> survey.digest(node)[bucket] += Shares.inBucket(holding));
-        } else if (first && !held.home() && survey.doubted.size() < PER_NODE_MAX) {
+        boolean first = view.shares().isHome(view.self(), rank, held.id());
+        if (first && !held.home() && survey.doubted.size() < PER_NODE_MAX) {
             survey.doubted.add(new Holding(held.id(), held.generation(), Holding.Kind.POSTINGS, 0));
         } else if (rank == 0
                 && held.home()
@@ -188,23 +192,25 @@ final class Repairer {
     }
 
     private CompletionStage<Repair> plan(Shares shares, int rank, Replica peer, Compared compared, long deadlineNanos) {
-        return replica.write(deadlineNanos, (store, now) -> {
-            List<Holding> expected = new ArrayList<>();
-            for (int bucket : compared.buckets()) {
-                for (Held held : store.held(bucket, Optional.empty(), now)) {
-                    if (held.home() && shares.isHome(state.view().self(), rank, held.id())) {
-                        Optional.ofNullable(shares.expected(held).get(peer.id()))
-                                .ifPresent(expected::add);
+        List<Holding> expected = new ArrayList<>();
+        Set<Integer> different = Set.copyOf(compared.buckets());
+        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+                    if (different.contains(bucket)) {
+                        for (Held held : store.held(bucket, Optional.empty(), now)) {
+                            if (held.home() && shares.isHome(state.view().self(), rank, held.id())) {
+                                Optional.ofNullable(shares.expected(held).get(peer.id()))
+                                        .ifPresent(expected::add);
+                            }
+                        }
+                        for (Tombstone gone :
+                                tombstones(store, shares, state.view().self(), rank, bucket, now)) {
+                            if (shares.isHome(peer.id(), gone.id())) {
+                                expected.add(Shares.holding(gone));
+                            }
+                        }
                     }
-                }
-                for (Tombstone gone : tombstones(store, shares, state.view().self(), rank, bucket, now)) {
-                    if (shares.isHome(peer.id(), gone.id())) {
-                        expected.add(Shares.holding(gone));
-                    }
-                }
-            }
-            return Repair.of(expected, compared.holdings(), PER_NODE_MAX);
-        });
+                })
+                .thenApply(done -> Repair.of(expected, compared.holdings(), PER_NODE_MAX));
     }
 
     private CompletionStage<Integer> carryOut(
@@ -322,7 +328,7 @@ final class Repairer {
 
     private CompletionStage<Integer> drop(
             ClusterView view, String holder, List<Holding> doubted, Set<String> silent, long deadlineNanos) {
-        Shares shares = state.shares();
+        Shares shares = state.view().shares();
         return replica.write(deadlineNanos, (store, now) -> {
                     List<Change> removals = new ArrayList<>();
                     for (Holding holding : doubted) {

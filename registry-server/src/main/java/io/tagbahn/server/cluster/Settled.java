@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** How asynchronous answers are put together. */
 final class Settled {
@@ -14,11 +14,12 @@ final class Settled {
 
     /** Completes when all have, whatever became of them. */
     static CompletionStage<Void> all(List<? extends CompletionStage<?>> stages) {
-        List<CompletableFuture<?>> settled = new ArrayList<>(stages.size());
+        CompletableFuture<Void> all = new CompletableFuture<>();
+        AtomicInteger open = new AtomicInteger(stages.size());
         for (CompletionStage<?> stage : stages) {
-            settled.add(stage.handle((value, error) -> null).toCompletableFuture());
+            stage.handle((value, error) -> open.decrementAndGet() == 0 && all.complete(null));
         }
-        return CompletableFuture.allOf(settled.toArray(CompletableFuture[]::new));
+        return stages.isEmpty() ? CompletableFuture.completedFuture(null) : all;
     }
 
     /** What a stage failed with, without what later stages put around it. */

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.server.store.Now;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** What changes the store: one write after the other, and ticks between them. */
@@ -24,6 +25,16 @@ public interface StoreWriter extends AutoCloseable {
      *     write's turn, and with {@link io.tagbahn.model.NotReady} once it is closed; nothing is changed then
      */
     <T> CompletionStage<T> submit(long deadlineNanos, Function<Now, T> work);
+
+    /**
+     * The same for a write that may take less time than waking another thread does: it may be carried out before this
+     * returns, where no other is before it.
+     *
+     * @param isBrief whether it is such a one; asked when it has the store to itself
+     */
+    default <T> CompletionStage<T> submit(long deadlineNanos, BooleanSupplier isBrief, Function<Now, T> work) {
+        return submit(deadlineNanos, work);
+    }
 
     /** Writes that wait for their turn. */
     default int waiting() {

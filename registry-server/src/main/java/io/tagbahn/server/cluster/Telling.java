@@ -57,22 +57,15 @@ final class Telling {
 
     /** What each node is to be told of a record. */
     static Map<String, Change> shares(ClusterView view, Change.RecordCopy record, List<String> removed) {
-        Map<String, List<String>> owned = new LinkedHashMap<>();
-        for (String entry : record.entries()) {
-            for (String owner : view.writeOwners(entry)) {
-                owned.computeIfAbsent(owner, node -> new ArrayList<>()).add(entry);
-            }
-        }
-        for (String entry : removed) {
-            for (String owner : view.writeOwners(entry)) {
-                owned.computeIfAbsent(owner, node -> new ArrayList<>());
-            }
-        }
         Map<String, Change> shares = new LinkedHashMap<>();
         for (String home : view.homes(record.id())) {
             shares.put(home, record);
         }
-        owned.forEach((owner, entries) -> shares.putIfAbsent(owner, posted(record, entries)));
+        view.byWriteOwner(record.entries())
+                .forEach((owner, entries) -> shares.computeIfAbsent(owner, node -> posted(record, entries)));
+        for (String owner : view.byWriteOwner(removed).keySet()) {
+            shares.computeIfAbsent(owner, node -> posted(record, List.of()));
+        }
         return shares;
     }
 

@@ -16,13 +16,18 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that changes the store, and the bounded queue in front of it.
+ * The thread that changes the store, and the bounded queue in front of it. A brief write that finds the store free is
+ * carried out by the thread that brings it, which never waits for the store.
  *
  * <p>Between writes, and at least every {@link #TICK}, the thread ticks the store.
  */
@@ -38,6 +43,16 @@ final class WriteQueue implements StoreWriter {
     private final InstantSource clock;
     private final Tick tick;
     private final Thread thread;
+    /** Held by whoever writes. */
+    private final ReentrantLock store = new ReentrantLock();
+    /** Writes that were queued and are not over: none may overtake them. */
+    private final AtomicInteger unfinished = new AtomicInteger();
+
+    // Written by the thread while it holds the store.
+    private long tickedNanos;
+    private boolean ticksOn;
+
+    private volatile boolean started;
     private volatile boolean closed;
 
     WriteQueue(int writesMax, LongSupplier ticker, InstantSource clock, Tick tick) {
@@ -77,6 +92,8 @@ final class WriteQueue implements StoreWriter {
 
     @Override
     public void start() {
+        tickedNanos = ticker.getAsLong();
+        started = true;
         thread.start();
     }
 
@@ -85,7 +102,11 @@ final class WriteQueue implements StoreWriter {
         Write<T> write = new Write<>(work, deadlineNanos, new CompletableFuture<>());
         if (closed) {
             write.refuse();
-        } else if (!queue.offer(write)) {
+            return write.answer();
+        }
+        unfinished.incrementAndGet();
+        if (!queue.offer(write)) {
+            unfinished.decrementAndGet();
             write.answer()
                     .completeExceptionally(new Overloaded(
                             "too many writes are waiting at this node", Signal.TRY_ELSEWHERE, Optional.empty()));
@@ -93,6 +114,28 @@ final class WriteQueue implements StoreWriter {
             write.refuse();
         }
         return Span.carried(write.answer());
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(long deadlineNanos, BooleanSupplier isBrief, Function<Now, T> work) {
+        if (started && unfinished.get() == 0 && !store.isHeldByCurrentThread() && store.tryLock()) {
+            try {
+                Now now = now();
+                // A tick that is due comes first: it may end what the write is about.
+                if (!closed && !isTickDue(now) && isBrief.getAsBoolean()) {
+                    Write<T> write = new Write<>(work, deadlineNanos, new CompletableFuture<>());
+                    write.carryOut(now);
+                    return write.answer();
+                }
+            } finally {
+                store.unlock();
+            }
+        }
+        return submit(deadlineNanos, work);
+    }
+
+    private Now now() {
+        return new Now(ticker.getAsLong(), clock.millis());
     }
 
     @Override
@@ -105,24 +148,36 @@ final class WriteQueue implements StoreWriter {
     }
 
     private void run() {
-        long tickedNanos = ticker.getAsLong();
-        boolean more = false;
         while (!closed || !queue.isEmpty()) {
             try {
-                Write<?> write = queue.poll(more ? 0 : TICK.toNanos(), TimeUnit.NANOSECONDS);
-                Now now = new Now(ticker.getAsLong(), clock.millis());
-                if (more || now.nanos() - tickedNanos >= TICK.toNanos()) {
-                    tickedNanos = now.nanos();
-                    more = tickSafely(now);
-                }
-                if (write != null) {
-                    write.carryOut(now);
-                }
+                turn(queue.poll(ticksOn ? 0 : TICK.toNanos(), TimeUnit.NANOSECONDS));
             } catch (InterruptedException e) {
                 // Only close() interrupts: the loop's condition says whether there is more to do.
                 log.debug("woken up to close");
             }
         }
+        turn(null); // waits for a brief write that has begun before the end
+    }
+
+    private void turn(@Nullable Write<?> write) {
+        store.lock();
+        try {
+            Now now = now();
+            if (isTickDue(now)) {
+                tickedNanos = now.nanos();
+                ticksOn = tickSafely(now);
+            }
+            if (write != null) {
+                write.carryOut(now);
+                unfinished.decrementAndGet();
+            }
+        } finally {
+            store.unlock();
+        }
+    }
+
+    private boolean isTickDue(Now now) {
+        return ticksOn || now.nanos() - tickedNanos >= TICK.toNanos();
     }
 
     /** A tick that fails is reported and must not end the thread. */

@@ -24,20 +24,6 @@ public final class Shares {
         this.owners = owners;
     }
 
-    /** The nodes that should hold something of the record, and which entries they should post. */
-    public Map<String, List<String>> entriesByNode(InstanceId id, Collection<String> entries) {
-        Map<String, List<String>> byNode = new LinkedHashMap<>();
-        for (String home : owners.homes(id)) {
-            byNode.put(home, new ArrayList<>());
-        }
-        for (String entry : entries) {
-            for (String owner : owners.owners(entry)) {
-                byNode.computeIfAbsent(owner, node -> new ArrayList<>()).add(entry);
-            }
-        }
-        return byNode;
-    }
-
     /**
      * What one node should be told of an instance that is held here; absent where it is none of its business.
      *
@@ -97,10 +83,19 @@ public final class Shares {
 
     /** What all nodes should hold of a record, by node. */
     public Map<String, Holding> expected(Held record) {
-        Map<String, Holding> expected = new LinkedHashMap<>();
         Collection<String> homes = owners.homes(record.id());
-        entriesByNode(record.id(), record.entries())
-                .forEach((node, entries) -> expected.put(node, holding(record, homes.contains(node), entries)));
+        Map<String, Long> sums = new LinkedHashMap<>();
+        homes.forEach(home -> sums.put(home, 0L));
+        long all = 0;
+        for (String entry : record.entries()) {
+            long hash = ContentHash.of(entry);
+            all += hash;
+            owners.owners(entry).forEach(owner -> sums.merge(owner, hash, Long::sum));
+        }
+        Map<String, Holding> expected = new LinkedHashMap<>();
+        for (Map.Entry<String, Long> posted : sums.entrySet()) {
+            expected.put(posted.getKey(), holding(record, homes.contains(posted.getKey()), all, posted.getValue()));
+        }
         return expected;
     }
 
@@ -111,10 +106,15 @@ public final class Shares {
     public Optional<Holding> actual(String node, Held held) {
         boolean home = held.home() && owners.homes(held.id()).contains(node);
         List<String> posted = ownedBy(node, held.posted());
-        return home || !posted.isEmpty() ? Optional.of(holding(held, home, posted)) : Optional.empty();
+        if (!home && posted.isEmpty()) {
+            return Optional.empty();
+        }
+        long postedSum = sum(posted);
+        long entriesSum = !home || posted.equals(held.entries()) ? postedSum : sum(held.entries());
+        return Optional.of(holding(held, home, entriesSum, postedSum));
     }
 
-    private static Holding holding(Held held, boolean home, List<String> posted) {
+    private static Holding holding(Held held, boolean home, long entriesSum, long postedSum) {
         long hash = ContentHash.mixed(held.generation(), ContentHash.of(held.instance()));
         hash = ContentHash.mixed(hash, held.origin());
         hash = ContentHash.mixed(hash, held.word().version());
@@ -124,10 +124,10 @@ public final class Shares {
         }
         if (home) {
             hash = ContentHash.mixed(hash, held.leaseMillis());
-            hash = ContentHash.mixed(hash, sum(held.entries()));
+            hash = ContentHash.mixed(hash, entriesSum);
         }
         Holding.Kind kind = home ? Holding.Kind.RECORD : Holding.Kind.POSTINGS;
-        return new Holding(held.id(), held.generation(), kind, ContentHash.mixed(hash, sum(posted)));
+        return new Holding(held.id(), held.generation(), kind, ContentHash.mixed(hash, postedSum));
     }
 
     /** The nodes that should know of a deregistration: the homes, which would bring the instance back otherwise. */
@@ -146,6 +146,17 @@ public final class Shares {
             sum += ContentHash.of(entry);
         }
         return sum;
+    }
+
+    /** The homes of an instance, by their ranks. */
+    List<String> homes(InstanceId id) {
+        return List.copyOf(owners.homes(id));
+    }
+
+    /** Whether a node holds the record exactly if it is a home, and posts nothing that it doesn't own. */
+    boolean isInPlace(String node, Held held) {
+        return held.home() == isHome(node, held.id())
+                && ownedBy(node, held.posted()).size() == held.posted().size();
     }
 
     /** Whether a node is the home of this rank, 0 being the first. */

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,8 @@ public final class Placement {
 
     private final Ring ring;
     private final int replicas;
+    /** Arcs of the same owners share their list: in a small cluster there are few, and they stay in the processor's cache. */
+    private final Map<List<String>, List<String>> distinct = new ConcurrentHashMap<>();
 
     /**
      * Made when the first key's owners are asked for, since many rings pass unasked while nodes join. Of any thread: an
@@ -73,7 +78,7 @@ public final class Placement {
             for (int i = 0; i < ids.length; i++) {
                 ids[i] = ring.memberAt(places[i]).id();
             }
-            known = List.of(ids);
+            known = distinct.computeIfAbsent(List.of(ids), Function.identity());
             byPoint[point] = known;
         }
         return known;

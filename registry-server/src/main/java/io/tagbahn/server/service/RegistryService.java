@@ -143,9 +143,12 @@ public final class RegistryService {
         int bytes = 0;
         Closure closure = cluster.get().meaning().closure();
         int looked = 0;
+        Tag harmless = null;
         for (Tag tag : tags) {
-            List<TagWarning> of = new ArrayList<>(TagWarning.allOf(tag));
+            List<TagWarning> of = TagWarning.allOf(tag, harmless);
+            harmless = of.isEmpty() ? tag : harmless;
             if (closure.hasAnythingToSay() && looked++ < TAGS_LOOKED_AT_MAX) {
+                of = new ArrayList<>(of);
                 of.addAll(closure.warnings(tag));
             }
             for (TagWarning warning : of) {
@@ -322,7 +325,7 @@ public final class RegistryService {
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             // Entries are canonical: a tag that is one needs no parsing.
-            entries.add(replica.hasEntry(tag) ? tag : canonical("serviceTags[" + i + "]", tag));
+            entries.add(replica.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
         return cluster.get().find(entries, deadlineNanos).thenApply(answer -> {
             AnswerSize size = new AnswerSize(limits.answerBytesMax());
@@ -375,7 +378,7 @@ public final class RegistryService {
         };
         // Entries are canonical: a tag that is one needs no parsing. This is the common case.
         if (!replica.forEachPeer(tag, collector)) {
-            String entry = canonical("serviceTags[" + index + "]", tag);
+            String entry = canonical(() -> "serviceTags[" + index + "]", tag);
             if (!entry.equals(tag)) {
                 replica.forEachPeer(entry, collector);
             }
@@ -383,11 +386,11 @@ public final class RegistryService {
         return peers;
     }
 
-    private static String canonical(String field, String tag) {
+    private static String canonical(Supplier<String> field, String tag) {
         try {
             return Tag.parse(tag).spelling();
         } catch (InvalidArgument e) {
-            throw e.at(field);
+            throw e.at(field.get());
         }
     }
 
@@ -444,7 +447,7 @@ public final class RegistryService {
         return gate.read(
                 context,
                 Demands.ANY_TOKEN,
-                deadlineNanos -> answer(cluster.get().view().owners(canonical("tag", tag))));
+                deadlineNanos -> answer(cluster.get().view().owners(canonical(() -> "tag", tag))));
     }
 
     private static <T> CompletionStage<T> answer(T value) {

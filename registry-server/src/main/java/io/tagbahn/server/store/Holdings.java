@@ -29,6 +29,7 @@ final class Holdings {
     final CheckedInstances checked = new CheckedInstances();
 
     private final InstanceTable instances = new InstanceTable();
+    private final long[] changesByBucket = new long[Buckets.COUNT];
     private final EndingLeases leases;
     private Predicate<String> owned = ALL;
     private volatile int instanceCount;
@@ -53,6 +54,15 @@ final class Holdings {
 
     int instanceCount(int bucket) {
         return instances.size(bucket);
+    }
+
+    /** As {@link RegistrationStore#version}. */
+    long version(int bucket) {
+        return changesByBucket[bucket] + operatorStatuses.lapses();
+    }
+
+    private void changed(StoredInstance stored) {
+        changesByBucket[Buckets.of(stored.id())]++;
     }
 
     void doubtAll() {
@@ -165,6 +175,7 @@ final class Holdings {
 
     /** What is said of an instance from now on. */
     void change(StoredInstance stored, Instance instance) {
+        changed(stored);
         if (stored.change(instance, effectiveStatus(instance))) {
             postings.touched(Arrays.asList(stored.posted()));
         }
@@ -190,6 +201,7 @@ final class Holdings {
 
     /** Carries it out; answers the entries as texts that all holders share. */
     private String[] post(StoredInstance stored, Reposting reposting) {
+        changed(stored);
         if (reposting.isNothing()) {
             return stored.posted();
         }
@@ -242,6 +254,7 @@ final class Holdings {
 
     /** Lets go of the record and its lease, and keeps what is posted. */
     void stopHome(StoredInstance stored) {
+        changed(stored);
         if (stored.isHome()) {
             leases.remove(stored);
             stored.home(false);

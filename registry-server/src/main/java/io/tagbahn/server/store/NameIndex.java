@@ -140,7 +140,8 @@ final class NameIndex {
         int next = 0;
         int length = 0;
         for (int i = from; i < to; i++) {
-            int at = search(chunk, next, removed.get(i));
+            // The entries of one instance are often neighbours.
+            int at = chunk[next].equals(removed.get(i)) ? next : search(chunk, next, removed.get(i));
             System.arraycopy(chunk, next, out, length, at - next);
             length += at - next;
             next = at + 1;

@@ -21,6 +21,7 @@ final class OperatorStatuses {
     private final int countMax;
     private final long keptMillis;
     private long version;
+    private long lapses;
 
     private final long takenBackMillis;
 
@@ -35,6 +36,11 @@ final class OperatorStatuses {
     /** Grows with every change. */
     long version() {
         return version;
+    }
+
+    /** Grows whenever words are forgotten, be they such that took another back. */
+    long lapses() {
+        return lapses;
     }
 
     List<OperatorStatus> snapshot() {
@@ -89,6 +95,7 @@ final class OperatorStatuses {
             takenBack.put(id, new TakenBack(word.version(), epochMillis + takenBackMillis));
             if (takenBack.size() > countMax) {
                 takenBack.remove(takenBack.keySet().iterator().next());
+                lapses++;
             }
             return true;
         }
@@ -121,11 +128,14 @@ final class OperatorStatuses {
 
     /** Forgets words on instances that have not been seen for long enough. */
     void forget(long epochMillis) {
-        takenBack.values().removeIf(back -> back.untilEpochMillis() <= epochMillis);
+        if (takenBack.values().removeIf(back -> back.untilEpochMillis() <= epochMillis)) {
+            lapses++;
+        }
         boolean forgotten = words.values()
                 .removeIf(word -> word.goneSinceEpochMillis().isPresent()
                         && epochMillis - word.goneSinceEpochMillis().getAsLong() > keptMillis);
         if (forgotten) {
+            lapses++;
             version++;
         }
     }

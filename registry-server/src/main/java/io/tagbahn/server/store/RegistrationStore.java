@@ -335,9 +335,9 @@ public final class RegistrationStore {
         asksBeforeEnding = asks;
     }
 
-    /** Owns all entries, as a node by itself does. */
-    public void ownAll() {
-        own(Holdings.ALL, false);
+    /** The same for all entries, as a node by itself owns them, and each of a cluster of no more than k. */
+    public void ownAll(boolean asks) {
+        own(Holdings.ALL, asks);
     }
 
     /** Takes in what another node says; idempotent, and the same in whatever order changes come. */
@@ -500,6 +500,17 @@ public final class RegistrationStore {
 
     public int entryCount() {
         return holdings.postings.names().size();
+    }
+
+    /** Grows whenever something changes that is {@linkplain Held held} in a bucket, but what is left of leases; for the writer. */
+    public long version(int bucket) {
+        return holdings.version(bucket);
+    }
+
+    /** Entries that are held of an instance; for the writer. */
+    public int entryCount(InstanceId id) {
+        StoredInstance stored = holdings.find(id);
+        return stored == null ? 0 : Math.max(stored.entries().length, stored.posted().length);
     }
 
     /** Instances of which something is held in a bucket; for the writer. */

@@ -3,6 +3,10 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -80,5 +84,34 @@ final class HotEntriesTest {
         }
         assertThat(hot.isHot("a", nowNanos)).isTrue();
         assertThat(hot.isHot("other-5", nowNanos)).isFalse();
+    }
+
+    @Test
+    void allOwnersInAClusterShareTheReadsOfAHotEntry() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3);
+        cluster.startAll(5);
+        cluster.delayNanosMax = SimulatedCluster.MILLI / 2;
+        List<String> owners = cluster.running().get(0).cluster.view().owners("books");
+        Cluster asking = cluster.running().stream()
+                .filter(node -> !owners.contains(node.id))
+                .findFirst()
+                .orElseThrow()
+                .cluster;
+
+        assertThat(answersByNode(cluster, asking, 50)).containsOnlyKeys(owners.get(0));
+        assertThat(answersByNode(cluster, asking, 2_000))
+                .containsOnlyKeys(owners)
+                .allSatisfy((node, answers) -> assertThat(answers).isGreaterThan(5_500));
+    }
+
+    /** In ten seconds. */
+    private static Map<String, Integer> answersByNode(SimulatedCluster cluster, Cluster asking, int perSecond) {
+        Map<String, Integer> answers = new HashMap<>();
+        for (int i = 0; i < 10 * perSecond; i++) {
+            asking.find(List.of("books"), cluster.deadline())
+                    .thenAccept(found -> found.by().forEach(node -> answers.merge(node, 1, Integer::sum)));
+            cluster.run(Duration.ofSeconds(1).dividedBy(perSecond));
+        }
+        return answers;
     }
 }

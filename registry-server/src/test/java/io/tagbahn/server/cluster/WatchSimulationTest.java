@@ -355,4 +355,21 @@ class WatchSimulationTest {
                 .as("seed %d, tag %d", seed, i)
                 .hasValue(first(cluster, hub(cluster, cluster.node("n0")), reader.target)));
     }
+
+    @Test
+    void whoBeginsWhileItsQuestionIsBeingAskedFindsWhatWasRegisteredJustBefore() {
+        SimulatedCluster cluster = started(1, 3);
+        String mine = tagOwned(cluster, "n0", true);
+        WatchTarget target = new WatchTarget.Entries(List.of(mine, tagOwned(cluster, "n0", false)));
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        CompletableFuture<WatchHub.Told> early = watch(hub, target, Optional.empty(), LONG);
+        cluster.run(Duration.ofNanos(1)); // this node has answered its part, the other not yet
+        assertThat(early).isNotDone();
+
+        cluster.node("n0").store.register(RegisterCommand.of(request(1, mine, Map.of())), cluster.now());
+        CompletableFuture<WatchHub.Told> late = watch(hub, target, Optional.empty(), LONG);
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(done(late).token()).isNotEqualTo(done(early).token());
+    }
 }

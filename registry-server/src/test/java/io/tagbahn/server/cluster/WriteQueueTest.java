@@ -141,4 +141,39 @@ class WriteQueueTest {
         get(queue.submit(NO_DEADLINE, now -> "no more"));
         assertThat(ticks).hasValue(3);
     }
+
+    @Test
+    void onlyABriefWriteIsCarriedOutByTheThreadThatBringsIt() throws Exception {
+        queue.start();
+        Thread brief = get(queue.submit(NO_DEADLINE, () -> true, now -> Thread.currentThread()));
+        Thread other = get(queue.submit(NO_DEADLINE, () -> false, now -> Thread.currentThread()));
+        assertThat(brief).isSameAs(Thread.currentThread());
+        assertThat(other.getName()).isEqualTo("registry-writer");
+    }
+
+    @Test
+    void briefWriteNeitherOvertakesNorInterruptsAnother() throws Exception {
+        queue.start();
+        for (int round = 0; round < 2_000; round++) {
+            List<Integer> order = new ArrayList<>();
+            queue.submit(NO_DEADLINE, now -> order.add(1));
+            get(get(queue.submit(NO_DEADLINE, () -> true, now -> {
+                CompletionStage<Boolean> inner = queue.submit(NO_DEADLINE, () -> true, then -> order.add(3));
+                order.add(2);
+                return inner;
+            })));
+            assertThat(order).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
+    void briefWriteComesAfterATickThatIsDueAndNotAfterTheEnd() throws Exception {
+        queue.start();
+        nanos.set(WriteQueue.TICK.toNanos());
+        long ticked = get(queue.submit(NO_DEADLINE, () -> true, now -> ticks.get()));
+        assertThat(ticked).isPositive();
+        queue.close();
+        assertThat(failure(queue.submit(NO_DEADLINE, () -> true, now -> "late")))
+                .isInstanceOf(NotReady.class);
+    }
 }

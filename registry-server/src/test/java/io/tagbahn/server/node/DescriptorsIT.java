@@ -34,9 +34,13 @@ class DescriptorsIT {
     private static final int FILES_MAX = 256;
     private static final int CLIENTS = 400;
     private static final int LINES_MAX = 1_000;
-    private static final Duration HELD = Duration.ofSeconds(60 / 4);
-    private static final List<String> TIMES =
-            List.of("rpc.first-frame-timeout=2500ms", "rpc.stalled-frame-timeout=7500ms");
+    /** With {@code -Ddescriptors.quarters=4} it takes the whole minute, with the usual times. */
+    private static final long QUARTERS = Long.getLong("descriptors.quarters", 1);
+
+    private static final Duration HELD = Duration.ofSeconds(15 * QUARTERS);
+    private static final List<String> TIMES = List.of(
+            "rpc.first-frame-timeout=" + 2_500 * QUARTERS + "ms",
+            "rpc.stalled-frame-timeout=" + 7_500 * QUARTERS + "ms");
     /** Ten times a second: so many connections are made again that were closed. */
     private static final int AGAIN_MAX = 20;
 

@@ -14,6 +14,7 @@ import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.KeptPeer;
 import io.tagbahn.wire.WireChange;
+import io.tagbahn.wire.WireLease;
 import io.tagbahn.wire.WireLog;
 import io.tagbahn.wire.WireMeaning;
 import io.tagbahn.wire.WireOntology;
@@ -115,7 +116,7 @@ public final class PeerEdge {
                                         arguments.getCaller(),
                                         call,
                                         (self, deadline) ->
-                                                self.renew(WirePeer.leases("leases", arguments.getLeases()), deadline))
+                                                self.renew(WireLease.leases("leases", arguments.getLeases()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.renew_result::setSuccess));
         service.method(
@@ -126,8 +127,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) ->
-                                                self.leases(WirePeer.leases("leases", arguments.getLeases()), deadline))
+                                        (self, deadline) -> self.leases(
+                                                WireLease.leases("leases", arguments.getLeases()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.leases_result::setSuccess));
     }
