@@ -20,16 +20,7 @@ import java.util.concurrent.TimeUnit;
 public final class JavaProcess implements AutoCloseable {
 
     /** As the launcher starts nodes: what is compared with a node must not run on less. */
-    public static final List<String> AS_A_NODE = List.of(
-            "-XX:+UseG1GC",
-            "-XX:MaxGCPauseMillis=10",
-            "-Xms32m",
-            "-XX:MinHeapFreeRatio=10",
-            "-XX:MaxHeapFreeRatio=30",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-PrintWarnings",
-            "-XX:ThreadPriorityPolicy=1",
-            "-XX:CompilerThreadPriority=0");
+    public static final List<String> AS_A_NODE = asANode();
 
     private static final int STOP_SECONDS_MAX = 20;
 
@@ -41,6 +32,36 @@ public final class JavaProcess implements AutoCloseable {
         this.name = name;
         this.process = process;
         this.answers = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    private static List<String> asANode() {
+        List<String> arguments = new ArrayList<>(List.of(
+                "-Xlog:disable",
+                "-Xlog:all=warning:stderr",
+                "-XX:+UseG1GC",
+                "-XX:MaxGCPauseMillis=10",
+                "-XX:MinHeapFreeRatio=20",
+                "-XX:MaxHeapFreeRatio=30",
+                "-XX:+UnlockExperimentalVMOptions",
+                "-XX:G1ExpandByPercentOfAvailable=0",
+                "-XX:G1HeapRegionSize=1m",
+                "-XX:-G1UseAdaptiveIHOP",
+                "-XX:InitiatingHeapOccupancyPercent=80",
+                "-XX:MaxTenuringThreshold=1",
+                "-Xms128m",
+                "-XX:MaxNewSize=64m",
+                "-XX:FreqInlineSize=100",
+                "-XX:InlineSmallCode=1000",
+                "-XX:MaxInlineLevel=9",
+                "-Dio.netty.leakDetection.level=disabled",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-PrintWarnings",
+                "-XX:ThreadPriorityPolicy=1",
+                "-XX:CompilerThreadPriority=0"));
+        if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
+            arguments.add("-XX:+UseTransparentHugePages");
+        }
+        return List.copyOf(arguments);
     }
 
     public static JavaProcess start(List<String> jvmArguments, Class<?> main, List<String> arguments)
@@ -57,9 +78,9 @@ public final class JavaProcess implements AutoCloseable {
         command.addAll(jvmArguments);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
-        return new JavaProcess(
-                main.getSimpleName(),
-                new ProcessBuilder(command).redirectError(log).start());
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log);
+        builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
+        return new JavaProcess(main.getSimpleName(), builder.start());
     }
 
     public long pid() {

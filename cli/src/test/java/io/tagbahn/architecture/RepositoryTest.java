@@ -3,6 +3,7 @@ package io.tagbahn.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.bench.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -158,5 +159,11 @@ final class RepositoryTest {
             }
         }
         throw new IllegalStateException("no mvnw above " + start);
+    }
+
+    @Test
+    void measuredNodesRunAsTheLauncherRunsThem() throws IOException {
+        String launcher = Files.readString(Path.of("src", "main", "dist", "bin", "tagbahn"));
+        assertThat(launcher.split("[\\s\"]+", -1)).containsAll(JavaProcess.AS_A_NODE);
     }
 }
