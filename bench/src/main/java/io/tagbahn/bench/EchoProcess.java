@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 
 /** A server of {@link EchoAnswers} in a process of its own, as a node is. */
@@ -32,6 +33,11 @@ public final class EchoProcess implements AutoCloseable {
 
     public InetSocketAddress address() {
         return address;
+    }
+
+    /** CPU time since its start. */
+    public Duration cpu() {
+        return JavaProcess.cpu(process.pid());
     }
 
     @Override

@@ -62,12 +62,14 @@ import org.HdrHistogram.Histogram;
  * {@code auto} for a quarter of what a closed loop gets answered; {@code --sparql yes} has a heavy query in SPARQL under
  * way as long as there are streams, and reads metrics only then; {@code --scrapes} is how often a second they are read,
  * {@code --jvm} what the node's JVM is told besides, and {@code --set} settings of the node as {@code key=value}.
+ * {@code --apart yes} is the floor: lookups go to a second node, which shares nothing with the busy one but the machine.
  */
 public final class HttpStreams implements AutoCloseable {
 
     private static final int RPC_CONNECTIONS = 4;
     private static final int IN_FLIGHT = 16;
     private static final int HEALTH_PER_SECOND = 20;
+    private static final int WARM_ROUNDS = 3;
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration QUERY = Duration.ofSeconds(3);
@@ -97,6 +99,7 @@ public final class HttpStreams implements AutoCloseable {
     private final RpcLoops rpcLoops = RpcLoops.start("calls", 1, System::nanoTime);
     private final RpcLoops readerLoops = RpcLoops.start("readers", 1, System::nanoTime);
     private final List<RpcClient> clients = new ArrayList<>();
+    private final RpcClient changing;
     private final InetSocketAddress http;
     private final HttpClient web = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -107,10 +110,15 @@ public final class HttpStreams implements AutoCloseable {
     private final AtomicLong generation = new AtomicLong();
     private final AtomicInteger asked = new AtomicInteger();
 
-    private HttpStreams(Map<String, String> options, JavaProcess node) throws IOException {
+    private HttpStreams(Map<String, String> options, JavaProcess node, JavaProcess lookedUp) throws IOException {
         this.options = options;
         this.node = node;
         HostPort address = HostPort.parse(node.answer("ready"));
+        changing = RpcClient.create(
+                rpcLoops, loopback(address.port()), RpcClientConfig.defaults(), new SplittableRandom(0));
+        if (lookedUp != node) {
+            address = HostPort.parse(lookedUp.answer("ready"));
+        }
         for (int i = 0; i < RPC_CONNECTIONS; i++) {
             clients.add(RpcClient.create(
                     rpcLoops, loopback(address.port()), RpcClientConfig.defaults(), new SplittableRandom(i)));
@@ -131,22 +139,26 @@ public final class HttpStreams implements AutoCloseable {
         for (int i = 0; i + 1 < args.length; i += 2) {
             options.put(args[i], args[i + 1]);
         }
+        try (JavaProcess node = node(options);
+                JavaProcess other = options.getOrDefault("--apart", "no").equals("yes") ? node(options) : null;
+                HttpStreams bench = new HttpStreams(options, node, other == null ? node : other)) {
+            bench.run();
+        }
+        System.exit(0); // the client of HTTP has threads that nobody ends
+    }
+
+    private static JavaProcess node(Map<String, String> options) throws IOException {
         Path folder = Files.createTempDirectory("tagbahn-streams");
         List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
         jvm.addAll(options.containsKey("--jvm") ? List.of(options.get("--jvm").split(" +", -1)) : List.of());
         List<String> arguments = new ArrayList<>(List.of(folder.toString(), "http.listen=127.0.0.1:0"));
         arguments.addAll(
                 options.containsKey("--set") ? List.of(options.get("--set").split(" +", -1)) : List.of());
-        JavaProcess node = JavaProcess.start(
+        return JavaProcess.start(
                 jvm,
                 ClusteredNode.class,
                 arguments,
                 ProcessBuilder.Redirect.to(folder.resolve("node.log").toFile()));
-        try (node;
-                HttpStreams bench = new HttpStreams(options, node)) {
-            bench.run();
-        }
-        System.exit(0); // the client of HTTP has threads that nobody ends
     }
 
     private int number(String option, int otherwise) {
@@ -157,6 +169,7 @@ public final class HttpStreams implements AutoCloseable {
     public void close() {
         loads.shutdownNow();
         clients.forEach(RpcClient::close);
+        changing.close();
         readerLoops.close();
         rpcLoops.close();
     }
@@ -164,8 +177,10 @@ public final class HttpStreams implements AutoCloseable {
     // ------------------------------------------------------------ rounds
 
     private void run() throws Exception {
-        for (int i = 0; i < services.size() * number("--instances", 10); i++) {
-            register().toCompletableFuture().get();
+        for (RpcClient client : List.of(changing, clients.get(0))) {
+            for (int i = 0; i < services.size() * number("--instances", 10); i++) {
+                register(client).toCompletableFuture().get();
+            }
         }
         LoopOutcome possible = new ClosedLoop(
                         RPC_CONNECTIONS, IN_FLIGHT, System::nanoTime, connection -> () -> lookup(connection))
@@ -178,7 +193,9 @@ public final class HttpStreams implements AutoCloseable {
         Duration length = Duration.ofSeconds(number("--seconds", 60));
         Map<Asked, Histogram> quiet = new EnumMap<>(Asked.class);
         Map<Asked, Histogram> busy = new EnumMap<>(Asked.class);
-        load(WARM_UP, lookupsPerSecond, true); // nothing is compiled yet
+        for (int i = 0; i < WARM_ROUNDS; i++) {
+            loadWithStreams(WARM_UP, lookupsPerSecond); // nothing is compiled yet
+        }
         double[] ratios = new double[rounds];
         for (int round = 0; round < rounds; round++) {
             boolean isEven = round % 2 == 0; // what changes from minute to minute falls on both alike
@@ -310,10 +327,8 @@ public final class HttpStreams implements AutoCloseable {
         if (scraped) {
             running.put(Asked.METRICS, begin(number("--scrapes", 1), () -> get("/metrics"), length));
         }
-        running.put(Asked.CHANGES, begin(number("--changes", 200), this::register, length));
-        running.put(
-                Asked.LOOKUPS,
-                begin(lookupsPerSecond, () -> lookup(asked.getAndIncrement() % RPC_CONNECTIONS), length));
+        running.put(Asked.CHANGES, begin(number("--changes", 200), () -> register(changing), length));
+        running.put(Asked.LOOKUPS, begin(lookupsPerSecond, () -> lookup(asked.get() % RPC_CONNECTIONS), length));
         Map<Asked, LoopOutcome> outcomes = new EnumMap<>(Asked.class);
         for (Map.Entry<Asked, Future<LoopOutcome>> each : running.entrySet()) {
             outcomes.put(each.getKey(), each.getValue().get());
@@ -360,7 +375,7 @@ public final class HttpStreams implements AutoCloseable {
     }
 
     /** Registers the next instance of the next service anew, at another place than before. */
-    private CompletionStage<?> register() {
+    private CompletionStage<?> register(RpcClient client) {
         int number = (int) generation.incrementAndGet();
         int service = number % services.size();
         int instance = number / services.size() % number("--instances", 10);
@@ -379,6 +394,6 @@ public final class HttpStreams implements AutoCloseable {
                         "advertise",
                         new Discovery.advertise_args(WireLease.toWire(request, CallContext.NONE)),
                         Discovery.advertise_result::new)
-                .on(clients.get(0));
+                .on(client);
     }
 }

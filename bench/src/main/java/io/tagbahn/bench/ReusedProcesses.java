@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.bench.RunningCluster.RunningNode;
 import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Clusters of nodes in processes of their own, one cluster after the other in the same processes.
@@ -16,6 +19,9 @@ import java.util.List;
  * long each: a cluster in new ones measures compilers.
  */
 public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
+
+    /** For so long after nodes have joined, owners on earlier rings are written to as well; on one machine news are fast. */
+    private static final Duration SETTLE = Duration.ofMillis(400);
 
     private final Path folder;
     private final List<JavaProcess> processes = new ArrayList<>();
@@ -26,7 +32,11 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
         this.folder = folder;
     }
 
-    /** @param jvm must be empty: the processes are there already */
+    /**
+     * Returns when the ring has settled, so that each entry has as many owners as were asked for.
+     *
+     * @param jvm must be empty: the processes are there already
+     */
     @Override
     public RunningCluster start(int nodes, int replicas, List<String> jvm) {
         if (!jvm.isEmpty()) {
@@ -51,6 +61,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
             for (RunningCluster.RunningNode node : running) {
                 CountingCluster.awaitAll(node.address(), nodes);
             }
+            LockSupport.parkNanos(SETTLE.multipliedBy(2).toNanos());
             return new Started(members, List.copyOf(running));
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
@@ -74,6 +85,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
                 "node.id=node-" + number,
                 "node.data-dir=" + folderOf(cluster, number),
                 "cluster.replicas=" + replicas,
+                "cluster.settle=" + SETTLE.toMillis() + "ms",
                 "cluster.seeds=" + seed);
     }
 

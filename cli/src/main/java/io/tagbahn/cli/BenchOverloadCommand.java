@@ -74,7 +74,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     @Option(
             names = "--peers-per-tag",
             paramLabel = "N",
-            description = "Live instances in each answer: what an answer weighs. Default: 50.")
+            description = "Live instances in each answer: what an answer weighs. Default: 250.")
     private @Nullable Integer peersPerTag;
 
     @Option(names = "--leases", paramLabel = "N", description = "Renewed throughout. Default: 1000.")
@@ -94,6 +94,13 @@ final class BenchOverloadCommand implements Callable<Integer> {
 
     @Mixin
     private KeptFigures figures = new KeptFigures();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description =
+                    "How often each load is offered where all keep to the contract; the median is told. Default: 5.")
+    private @Nullable Integer rounds;
 
     BenchOverloadCommand(Environment environment) {
         this.environment = environment;
@@ -129,7 +136,8 @@ final class BenchOverloadCommand implements Callable<Integer> {
                     deadline == null ? usual.deadline() : deadline,
                     warmUp == null ? usual.warmUp() : warmUp,
                     length == null ? usual.length() : length,
-                    usual.after());
+                    usual.after(),
+                    rounds == null ? usual.rounds() : rounds);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--" + e.getMessage());
         }

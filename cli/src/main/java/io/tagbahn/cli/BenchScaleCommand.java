@@ -85,7 +85,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     @Option(
             names = "--heartbeats",
             paramLabel = "DURATION",
-            description = "How long heartbeats are counted, three times. Default: 60s.")
+            description = "How long heartbeats are counted, five times. Default: 60s.")
     private @Nullable Duration beatLength;
 
     @Option(names = "--quick", description = "Fewer and shorter, for the shapes: about two minutes.")
@@ -185,6 +185,7 @@ final class BenchScaleCommand implements Callable<Integer> {
         document.addProperty("callsPerSecond", Figure.rounded(row.callsPerSecond()));
         document.addProperty("cpuPercent", Figure.rounded(row.cpuPercent()));
         document.addProperty("cpuPercentMost", Figure.rounded(row.cpuPercentMost()));
+        document.addProperty("echoCpuPercent", Figure.rounded(row.echoCpuPercent()));
         document.addProperty("p99Micros", Figure.rounded(row.p99Micros()));
         document.addProperty("errors", row.errors());
         return document;

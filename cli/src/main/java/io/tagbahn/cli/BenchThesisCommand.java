@@ -70,7 +70,7 @@ final class BenchThesisCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
-            description = "How long the processes are used before anything is measured. Default: 60s.")
+            description = "How long the processes are used before anything is measured. Default: 90s.")
     private @Nullable Duration warmUp;
 
     @Option(
@@ -119,7 +119,7 @@ final class BenchThesisCommand implements Callable<Integer> {
         if (tags.isEmpty() || tags.size() > ThesisPlan.TAGS_MAX) {
             throw new UsageError("--tags: " + tags.size() + " tags are not within 1.." + ThesisPlan.TAGS_MAX);
         }
-        Duration usual = quick ? QUICK_WARM_UP : Duration.ofSeconds(60);
+        Duration usual = quick ? QUICK_WARM_UP : Duration.ofSeconds(90);
         List<Integer> sizes = quick ? List.of(QUICK_NODES) : List.of(2, 3, 4, 5);
         return new ThesisPlan(
                 nodes.isEmpty() ? sizes : nodes,

@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -106,12 +109,27 @@ public final class OverloadBench {
                 sustained = sustained(offering);
                 progress.accept(Math.round(sustained) + " calls a second can be sustained");
                 for (Manners manners : all) {
-                    for (double times : plan.times()) {
-                        rows.add(row(enforced, manners, times, cluster, offering, leases));
+                    Map<Double, List<OverloadRow>> byTimes = new LinkedHashMap<>();
+                    // Those rows are to differ by less than a machine does from second to second.
+                    for (int round = 0; round < (manners == Manners.OBEDIENT ? plan.rounds() : 1); round++) {
+                        for (double times : plan.times()) {
+                            byTimes.computeIfAbsent(times, none -> new ArrayList<>())
+                                    .add(row(enforced, manners, times, cluster, offering, leases));
+                        }
                     }
+                    byTimes.values().forEach(rounds -> rows.add(told(rounds)));
                 }
             }
         }
+    }
+
+    /** The round of median goodput; one in which leases were lost is never left out. */
+    private static OverloadRow told(List<OverloadRow> rounds) {
+        rounds.sort(Comparator.comparingDouble(OverloadRow::shareOfSustained));
+        return rounds.stream()
+                .filter(round -> round.leasesLost() > 0)
+                .findFirst()
+                .orElse(rounds.get((rounds.size() - 1) / 2));
     }
 
     private void pin(CountingCluster cluster, OfferingProcess offering) {

@@ -17,6 +17,7 @@ import java.util.List;
  * @param deadline of each call
  * @param length of each load
  * @param after how long half of what can be sustained is offered after each
+ * @param rounds how often each load is offered where all keep to the contract; the one of median goodput is told
  */
 public record OverloadPlan(
         int nodes,
@@ -29,7 +30,8 @@ public record OverloadPlan(
         Duration deadline,
         Duration warmUp,
         Duration length,
-        Duration after) {
+        Duration after,
+        int rounds) {
 
     static final int TAGS = 20;
     static final int CONNECTIONS = 16;
@@ -45,6 +47,7 @@ public record OverloadPlan(
             throw new IllegalArgumentException("skew " + skew + " is not within 0..5");
         }
         within("peers-per-tag", peersPerTag, 1, 1_000);
+        within("rounds", rounds, 1, 99);
         within("leases", leases, 1, 100_000);
         if (times.isEmpty() || times.stream().anyMatch(each -> !(each > 0 && each <= 100))) {
             throw new IllegalArgumentException("times " + times + " are not all above 0 and at most 100");
@@ -62,12 +65,13 @@ public record OverloadPlan(
                 HOT_READS_USUAL,
                 0,
                 List.of(0.5, 1.0, 2.0, 5.0, 10.0),
-                50,
+                250,
                 1_000,
                 Duration.ofMillis(500),
                 Duration.ofSeconds(12),
                 Duration.ofSeconds(8),
-                Duration.ofSeconds(4));
+                Duration.ofSeconds(3),
+                5);
     }
 
     /** Enough to see the shapes. */
@@ -78,12 +82,13 @@ public record OverloadPlan(
                 HOT_READS_USUAL,
                 0,
                 List.of(0.5, 2.0, 10.0),
-                50,
+                250,
                 300,
                 Duration.ofMillis(500),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(2),
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1),
+                1);
     }
 
     private static void within(String name, int value, int min, int max) {

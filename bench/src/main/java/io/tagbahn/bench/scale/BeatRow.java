@@ -8,6 +8,7 @@ package io.tagbahn.bench.scale;
  * @param callsPerSecond to all nodes
  * @param cpuPercent of one core, of all nodes together
  * @param cpuPercentMost of one core, of the node that takes most
+ * @param echoCpuPercent of one core, of as many echoes together that get the same calls; 0 without heartbeats
  * @param errors calls that failed
  */
 public record BeatRow(
@@ -16,5 +17,6 @@ public record BeatRow(
         double callsPerSecond,
         double cpuPercent,
         double cpuPercentMost,
+        double echoCpuPercent,
         double p99Micros,
         long errors) {}

@@ -100,6 +100,7 @@ public final class ScaleReport implements Report {
                 "callsPerSecond",
                 "cpuPercent",
                 "cpuPercentMost",
+                "echoCpuPercent",
                 "p99Micros",
                 "errors"));
         for (BeatRow row : results.beats()) {
@@ -110,6 +111,7 @@ public final class ScaleReport implements Report {
                     Figure.of(row.callsPerSecond()),
                     Figure.of(row.cpuPercent()),
                     Figure.of(row.cpuPercentMost()),
+                    Figure.of(row.echoCpuPercent()),
                     Figure.of(row.p99Micros()),
                     Long.toString(row.errors())));
         }

@@ -2,6 +2,7 @@
 package io.tagbahn.bench.scale;
 
 import io.tagbahn.bench.CountingCluster;
+import io.tagbahn.bench.EchoProcess;
 import io.tagbahn.bench.Insistence;
 import io.tagbahn.bench.LoopOutcome;
 import io.tagbahn.bench.OpenLoop;
@@ -39,6 +40,7 @@ final class ScaledCluster implements AutoCloseable {
 
     private final CountingCluster cluster;
     private final List<RpcClient> clients = new ArrayList<>();
+    private final RpcLoops loops;
     private final Population population;
     private final CostMeter meter;
     private final ScalePlan plan;
@@ -56,19 +58,24 @@ final class ScaledCluster implements AutoCloseable {
             Schedule schedule,
             LongSupplier ticker) {
         this.plan = plan;
+        this.loops = loops;
         this.schedule = schedule;
         this.ticker = ticker;
         this.cluster = cluster;
         this.population = population;
         for (RunningNode node : cluster.nodes()) {
-            clients.add(RpcClient.create(
-                    loops,
-                    InetSocketAddress.createUnresolved(
-                            node.address().host().toString(), node.address().port()),
-                    RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX),
-                    new SplittableRandom(clients.size())));
+            clients.add(client(InetSocketAddress.createUnresolved(
+                    node.address().host().toString(), node.address().port())));
         }
         this.meter = new CostMeter(cluster, clients, population, ticker);
+    }
+
+    private RpcClient client(InetSocketAddress address) {
+        return RpcClient.create(
+                loops,
+                address,
+                RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX),
+                new SplittableRandom(address.getPort()));
     }
 
     List<CostRow> costs(Setup setup) throws IOException, InterruptedException {
@@ -157,27 +164,62 @@ final class ScaledCluster implements AutoCloseable {
     List<BeatRow> beats(Setup setup) throws IOException, InterruptedException {
         fill(setup);
         List<BeatRow> rows = new ArrayList<>();
-        rows.add(idle(setup));
+
         for (int leases : ScalePlan.LEASES_PER_CALL) {
             schedule.tell(
                     setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, " + leases + " a call");
-            double perSecond = (double) setup.instances() / leases / ScalePlan.BEAT_INTERVAL.toMillis() * 1_000;
-            AtomicInteger next = new AtomicInteger();
-            OpenLoop loop = new OpenLoop(perSecond, ticker, () -> {
-                int number = next.getAndIncrement();
-                int first = (int) ((long) number * leases % setup.instances());
-                return population.heartbeat(first, leases, setup.instances()).on(clients.get(number % clients.size()));
-            });
-            if (!plan.warmUp().isZero()) {
-                loop.run(plan.warmUp());
-            }
+            double echoPercent = echoPercent(setup, leases);
+            OpenLoop loop = warmBeats(setup, leases, clients);
             List<Duration> before = cluster.cpu();
             long startNanos = ticker.getAsLong();
             LoopOutcome outcome = loop.run(plan.beatLength());
-            rows.add(row(setup, leases, before, ticker.getAsLong() - startNanos, Optional.of(outcome)));
-            schedule.passed(schedule.beatSeconds());
+            rows.add(row(setup, leases, before, ticker.getAsLong() - startNanos, echoPercent, Optional.of(outcome)));
+            schedule.passed(2 * schedule.beatSeconds());
         }
+        rows.add(0, idle(setup)); // last, when what the filling left to do is done
         return rows;
+    }
+
+    private OpenLoop warmBeats(Setup setup, int leases, List<RpcClient> to) throws InterruptedException {
+        double perSecond = (double) setup.instances() / leases / ScalePlan.BEAT_INTERVAL.toMillis() * 1_000;
+        AtomicInteger next = new AtomicInteger();
+        OpenLoop loop = new OpenLoop(perSecond, ticker, () -> {
+            int number = next.getAndIncrement();
+            int first = (int) ((long) number * leases % setup.instances());
+            return population.heartbeat(first, leases, setup.instances()).on(to.get(number % to.size()));
+        });
+        if (!plan.warmUp().isZero()) {
+            loop.run(plan.warmUp());
+        }
+        return loop;
+    }
+
+    /** What it takes to be woken by these heartbeats and to answer them. */
+    private double echoPercent(Setup setup, int leases) throws IOException, InterruptedException {
+        WireCall<?, ?> beat = population.heartbeat(0, leases, setup.instances());
+        WireCall<?, ?> priming = beat.priming(beat.on(clients.get(0)).join());
+        List<EchoProcess> echoes = new ArrayList<>();
+        List<RpcClient> to = new ArrayList<>();
+        try {
+            for (int i = 0; i < setup.nodes(); i++) {
+                echoes.add(EchoProcess.start());
+                to.add(client(echoes.get(i).address()));
+                priming.on(to.get(i)).join();
+            }
+            OpenLoop loop = warmBeats(setup, leases, to);
+            LongSupplier cpuNanos = () ->
+                    echoes.stream().mapToLong(echo -> echo.cpu().toNanos()).sum();
+            long beforeNanos = cpuNanos.getAsLong();
+            loop.run(plan.beatLength());
+            return 100.0
+                    * (cpuNanos.getAsLong() - beforeNanos)
+                    / plan.beatLength().toNanos();
+        } finally {
+            to.forEach(RpcClient::close);
+            for (EchoProcess echo : echoes) {
+                echo.close();
+            }
+        }
     }
 
     private BeatRow idle(Setup setup) throws InterruptedException {
@@ -186,11 +228,16 @@ final class ScaledCluster implements AutoCloseable {
         long startNanos = ticker.getAsLong();
         Thread.sleep(plan.beatLength().toMillis());
         schedule.passed(schedule.beatSeconds());
-        return row(setup, 0, before, ticker.getAsLong() - startNanos, Optional.empty());
+        return row(setup, 0, before, ticker.getAsLong() - startNanos, 0, Optional.empty());
     }
 
     private BeatRow row(
-            Setup setup, int leases, List<Duration> before, long elapsedNanos, Optional<LoopOutcome> outcome) {
+            Setup setup,
+            int leases,
+            List<Duration> before,
+            long elapsedNanos,
+            double echoPercent,
+            Optional<LoopOutcome> outcome) {
         List<Duration> after = cluster.cpu();
         double sum = 0;
         double most = 0;
@@ -205,6 +252,7 @@ final class ScaledCluster implements AutoCloseable {
                 outcome.map(LoopOutcome::callsPerSecond).orElse(0.0),
                 sum,
                 most,
+                echoPercent,
                 outcome.map(each -> each.latencyNanos().getValueAtPercentile(99) / 1e3)
                         .orElse(0.0),
                 outcome.map(LoopOutcome::failures).orElse(0L));

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -37,6 +38,8 @@ public final class ThesisBench {
 
     private static final String TRIPLES = "/io/tagbahn/bench/dbpedia-1000.nt";
     private static final int CALLS_PENDING_MAX = 4_096;
+    /** Each cluster of the warm-up has twice the rounds of the one before, so many times. */
+    private static final int WARMING_DOUBLINGS_MAX = 4;
 
     /** About what a cluster takes from its start to its end. */
     private static final double CLUSTER_NANOS = 3e9;
@@ -77,10 +80,7 @@ public final class ThesisBench {
         try (EchoProcess echo = EchoProcess.start();
                 RpcLoops loops = RpcLoops.start("bench", 1, ticker)) {
             progress.at(0, "warming up");
-            if (!plan.warmUp().isZero()) {
-                on(plan.widest(), loops, echo, this::warmUp);
-                warm = true;
-            }
+            warmUp(loops, echo);
             // The machine may be busier at one time than at another: every setup has its runs all along.
             for (int run = 1; run <= plan.runs(); run++) {
                 for (Setup setup : plan.setups()) {
@@ -116,14 +116,22 @@ public final class ThesisBench {
         }
     }
 
-    private void warmUp(ThesisRun run) {
+    /** On several clusters: what was compiled for one is thrown away when the first ends, and when another kind begins. */
+    private void warmUp(RpcLoops loops, EchoProcess echo) {
         long startNanos = ticker.getAsLong();
-        long nanos = 0;
-        while (nanos < plan.warmUp().toNanos()) {
-            run.warmUp();
-            nanos = ticker.getAsLong() - startNanos;
-            progress.at(share(Math.min(1, (double) nanos / plan.warmUp().toNanos())), "warming up");
+        DoubleSupplier part = () -> (double) (ticker.getAsLong() - startNanos)
+                / Math.max(1, plan.warmUp().toNanos());
+        List<Setup> setups = plan.warming();
+        for (int i = 0; !plan.warmUp().isZero() && part.getAsDouble() < 1; i++) {
+            int rounds = 1 << Math.min(i, WARMING_DOUBLINGS_MAX);
+            on(setups.get(i % setups.size()), loops, echo, run -> {
+                for (int round = 0; round < rounds && part.getAsDouble() < 1; round++) {
+                    run.warmUp();
+                    progress.at(share(Math.min(1, part.getAsDouble())), "warming up");
+                }
+            });
         }
+        warm = true;
     }
 
     private void measure(Setup setup, ThesisRun run) {

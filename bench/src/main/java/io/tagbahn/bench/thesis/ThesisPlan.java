@@ -15,7 +15,7 @@ import java.util.Set;
  * @param replicas nodes that hold each entry; more than a cluster has are all of them
  * @param runs with each pair of them; each on a cluster of its own
  * @param samplesPerRun times that each run takes of every experiment, after its warm-up
- * @param warmUp how long a first cluster is used before anything is measured: a JVM compiles what it runs often
+ * @param warmUp how long clusters are used before anything is measured: a JVM compiles what it runs often
  * @param tags that are registered; their first hundred are looked up
  */
 public record ThesisPlan(
@@ -61,9 +61,10 @@ public record ThesisPlan(
         return setups;
     }
 
-    /** The one that gives the most to do. */
-    Setup widest() {
-        return Setup.of(Collections.max(nodes), Collections.min(replicas));
+    /** The largest with the fewest and with the most copies: between them they run all the code that any does. */
+    List<Setup> warming() {
+        int most = Collections.max(nodes);
+        return List.of(Setup.of(most, Collections.min(replicas)), Setup.of(most, Collections.max(replicas)));
     }
 
     int clusters() {

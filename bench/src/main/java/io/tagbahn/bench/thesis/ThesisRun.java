@@ -66,6 +66,7 @@ final class ThesisRun {
     private final LongSupplier ticker;
     private final AtomicInteger repeated = new AtomicInteger();
     private final AtomicLong generation = new AtomicLong(1);
+    private long pauseNanos;
 
     ThesisRun(List<Tag> tags, RpcClient node, RpcClient echo, LongSupplier ticker) {
         this.tags = tags;
@@ -91,11 +92,13 @@ final class ThesisRun {
      * which would stay cold. What is registered is gone again afterwards.
      */
     void warmUp() {
+        pauseNanos = 0;
         round(WARMING);
     }
 
     /** Every experiment once; what it registers is gone again afterwards. */
     Map<Experiment, Sample> round() {
+        pauseNanos = PAUSE_NANOS;
         return round(1);
     }
 
@@ -170,7 +173,7 @@ final class ThesisRun {
         List<WireCall<?, ?>> calls = new ArrayList<>();
         registered.forEach(name -> calls.add(WireCall.deregister(name, ADDRESS)));
         run(Steps.parallel(calls), node);
-        LockSupport.parkNanos(PAUSE_NANOS);
+        LockSupport.parkNanos(pauseNanos);
     }
 
     private Sample timed(Steps steps) {
@@ -179,7 +182,7 @@ final class ThesisRun {
         TBase<?, ?> answer = run(steps, node);
         long nanos = ticker.getAsLong() - startNanos;
         int repeatedNow = repeated.get() - repeatedBefore;
-        LockSupport.parkNanos(PAUSE_NANOS);
+        LockSupport.parkNanos(pauseNanos);
         steps.inTurn().get(0).get(0).priming(answer).on(echo).join();
         startNanos = ticker.getAsLong();
         run(steps, echo);

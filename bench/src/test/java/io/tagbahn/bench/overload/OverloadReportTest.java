@@ -70,19 +70,52 @@ class OverloadReportTest {
         OverloadPlan full = OverloadPlan.full();
         assertThat(full.times()).contains(0.5, 1.0, 2.0, 5.0, 10.0);
         assertThatThrownBy(() -> new OverloadPlan(
-                        0, 1, 200, 0, full.times(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after()))
+                        0,
+                        1,
+                        200,
+                        0,
+                        full.times(),
+                        1,
+                        1,
+                        full.deadline(),
+                        full.warmUp(),
+                        full.length(),
+                        full.after(),
+                        1))
                 .hasMessageContaining("nodes 0");
         assertThatThrownBy(() -> new OverloadPlan(
-                        1, 1, 200, 0, List.of(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after()))
+                        1, 1, 200, 0, List.of(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after(), 1))
                 .hasMessageContaining("times");
         assertThatThrownBy(() -> new OverloadPlan(
-                        1, 1, 200, 0, full.times(), 1, 1, Duration.ZERO, full.warmUp(), full.length(), full.after()))
+                        1, 1, 200, 0, full.times(), 1, 1, Duration.ZERO, full.warmUp(), full.length(), full.after(), 1))
                 .hasMessageContaining("deadline");
         assertThatThrownBy(() -> new OverloadPlan(
-                        2, 3, 200, 0, full.times(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after()))
+                        2,
+                        3,
+                        200,
+                        0,
+                        full.times(),
+                        1,
+                        1,
+                        full.deadline(),
+                        full.warmUp(),
+                        full.length(),
+                        full.after(),
+                        1))
                 .hasMessageContaining("replicas 3 is not within 1..2");
         assertThatThrownBy(() -> new OverloadPlan(
-                        2, 2, 200, -1, full.times(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after()))
+                        2,
+                        2,
+                        200,
+                        -1,
+                        full.times(),
+                        1,
+                        1,
+                        full.deadline(),
+                        full.warmUp(),
+                        full.length(),
+                        full.after(),
+                        1))
                 .hasMessageContaining("skew -1");
     }
 }
