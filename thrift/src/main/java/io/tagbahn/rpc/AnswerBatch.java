@@ -17,11 +17,13 @@ final class AnswerBatch {
     private static final int BATCH_BYTES = 1 << 16;
 
     private static final int BATCH_BYTES_FIRST = 512;
+    private static final int FLUSHED_EARLY_MAX = 32;
 
     private final ServerShared shared;
     private final Channel channel;
     private @Nullable ByteBuf batch;
     private boolean unflushed;
+    private int flushedEarly;
     /** Of the next buffer: as much as the last one came to, since growing means copying. */
     private int likelyBytes = BATCH_BYTES_FIRST;
 
@@ -103,15 +105,21 @@ final class AnswerBatch {
 
     /** Sends all answers on their way. */
     void flush() {
+        flushedEarly = 0;
         write();
         unflushed = false;
         channel.flush();
     }
 
-    /** Sends a full buffer on its way, while its bytes are in the processor's cache. */
+    /**
+     * Sends a full buffer on its way, while its bytes are in the processor's cache. After some of them in a row they pile up, which
+     * pauses the connection and gives others their turn.
+     */
     void flushFull() {
-        if (unflushed) {
-            flush();
+        if (unflushed && flushedEarly < FLUSHED_EARLY_MAX) {
+            flushedEarly++;
+            unflushed = false;
+            channel.flush();
         }
     }
 

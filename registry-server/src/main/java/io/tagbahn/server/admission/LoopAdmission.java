@@ -117,7 +117,8 @@ public final class LoopAdmission {
         Load of = load(criticality);
         of.offered++;
         calls++;
-        waitedNanos += waited;
+        // A few calls that their own sender has kept waiting for seconds must not pass for an overload.
+        waitedNanos += Math.min(waited, of.delayNanosMax);
         if (waited > of.delayNanosMax) {
             return Decision.LATE;
         }

@@ -2,7 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /**
  * Parts of a list of tags that are sent side by side: those that come while one is carried out become one addition.
@@ -26,7 +27,13 @@ final class Additions {
     /** Parts that wait behind one addition; more are carried out by themselves. */
     static final int WAITING_MAX = 256;
 
+    /** A part with more tags is worth its own messages. */
+    private static final int TAGS_MAX = 1_000;
+    /** A part that has less time left doesn't wait, nor does it cut the time of others short. */
+    private static final long LEFT_NANOS_MIN = Duration.ofMillis(500).toNanos();
+
     private final Registrar registrar;
+    private final LongSupplier ticker;
     /** Has a key for each addition under way. Guarded by this. */
     private final Map<Whole, List<Part>> waiting = new HashMap<>();
 
@@ -41,12 +48,16 @@ final class Additions {
 
     private record Part(RegisterCommand command, long deadlineNanos, CompletableFuture<Written> answer) {}
 
-    Additions(Registrar registrar) {
+    Additions(Registrar registrar, LongSupplier ticker) {
+        this.ticker = ticker;
         this.registrar = registrar;
     }
 
     /** Adds tags under a generation that the caller has chosen. */
     CompletionStage<Written> add(RegisterCommand command, long deadlineNanos) {
+        if (command.tags().size() > TAGS_MAX || deadlineNanos - ticker.getAsLong() < LEFT_NANOS_MIN) {
+            return registrar.register(command, deadlineNanos);
+        }
         Whole whole = new Whole(command.instance(), command.generation(), command.lease());
         Part part = new Part(command, deadlineNanos, new CompletableFuture<>());
         List<Part> others;
@@ -83,10 +94,10 @@ final class Additions {
                     for (Part part : parts) {
                         if (error == null) {
                             part.answer().complete(written);
-                        } else if (parts.size() == 1 || Settled.cause(error) instanceof OutcomeUnknown) {
+                        } else if (parts.size() == 1 || !(Settled.cause(error) instanceof InvalidArgument)) {
                             part.answer().completeExceptionally(error);
                         } else {
-                            carryOut(List.of(part)); // the limit or the deadline that was passed may be another part's
+                            carryOut(List.of(part)); // the limit that was passed may be another part's
                         }
                     }
                 });

@@ -396,6 +396,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        coordinator.close();
         repairs.close();
         HealthKeeper keeper = health;
         if (keeper != null) {

@@ -77,8 +77,10 @@ public final class Coordinator {
         this.peers = peers;
         this.telling = new Telling(state::view, peers, hints, peerTimeout, ticker);
         this.registering = new Registering(peers, telling, this::decide);
-        this.additions = new Additions((command, deadlineNanos) ->
-                registering.register(state.view(), command, deadlineNanos, Registering.Raise.NEVER));
+        this.additions = new Additions(
+                (command, deadlineNanos) ->
+                        registering.register(state.view(), command, deadlineNanos, Registering.Raise.NEVER),
+                ticker);
         this.renewals = new Renewals(this::renew, timer, ticker);
         this.copying = copying;
         this.peerTimeout = peerTimeout;
@@ -242,6 +244,11 @@ public final class Coordinator {
         return renewals.renew(leases, deadlineNanos)
                 .thenApply(votes -> votes.result(leases)
                         .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
+    }
+
+    /** Lets nothing wait for the timer any more. */
+    void close() {
+        renewals.close();
     }
 
     private CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos) {

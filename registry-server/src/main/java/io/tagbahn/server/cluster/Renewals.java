@@ -2,10 +2,12 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Heartbeats of many callers, gathered so that their homes get one message for all of them.
  *
- * <p>Renewing a lease costs a hundredth of what a message does, and a lease of seconds can wait for milliseconds.
+ * <p>Renewing a lease costs a small part of what a message does, and a lease of seconds can wait for milliseconds.
  * Gathering begins where heartbeats come densely. It ends for a while where none comes in the second half of a wait:
  * then they have become few, or their callers wait for the answers before they send more.
  */
@@ -40,6 +42,7 @@ final class Renewals {
     // Guarded by this.
     private @Nullable Batch open;
     private boolean gathering;
+    private boolean closed;
     private long countedFromNanos;
     private int counted;
 
@@ -77,6 +80,9 @@ final class Renewals {
         Batch full = null;
         Batch joined;
         synchronized (this) {
+            if (closed) {
+                return CompletableFuture.failedFuture(new NotReady("the node is stopping", Optional.empty()));
+            }
             joined = open;
             if (joined == null || joined.leases.size() + leases.size() > LEASES_MAX) {
                 full = joined;
@@ -129,8 +135,22 @@ final class Renewals {
     }
 
     private void send(Batch batch) {
-        homes.renew(batch.leases, batch.deadlineNanos)
+        CompletableFuture.completedStage(batch.leases)
+                .thenCompose(leases -> homes.renew(leases, batch.deadlineNanos))
                 .handle((votes, error) ->
                         error == null ? batch.votes.complete(votes) : batch.votes.completeExceptionally(error));
+    }
+
+    /** Sends what waits: the timer is about to end. */
+    void close() {
+        Batch last;
+        synchronized (this) {
+            closed = true;
+            last = open;
+            open = null;
+        }
+        if (last != null) {
+            send(last);
+        }
     }
 }

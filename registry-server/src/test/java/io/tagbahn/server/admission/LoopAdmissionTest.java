@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.Criticality;
 import java.time.Duration;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,5 +176,15 @@ final class LoopAdmissionTest {
     private static double share(SimulatedLoop loop, Criticality criticality) {
         SimulatedLoop.Tally tally = loop.tally(criticality);
         return (double) tally.answered / tally.offered;
+    }
+
+    @Test
+    void fewCallsThatHaveWaitedForSecondsGetNoOthersShed() {
+        LoopAdmission admission = new LoopAdmission(terms(AdmissionMode.ENFORCE), () -> 0, new SplittableRandom(SEED));
+        for (int call = 0; call < CAPACITY; call++) {
+            boolean old = call % 50 == 0;
+            assertThat(admission.decide(Criticality.NORMAL, old ? 10 * SECOND : 0, (long) (call * ANSWER_NANOS)))
+                    .isEqualTo(old ? Decision.LATE : Decision.ADMITTED);
+        }
     }
 }

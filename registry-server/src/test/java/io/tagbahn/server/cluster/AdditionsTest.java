@@ -28,17 +28,20 @@ class AdditionsTest {
 
     private final List<List<String>> asked = new ArrayList<>();
     private final List<CompletableFuture<Written>> answers = new ArrayList<>();
-    private final Additions additions = new Additions((command, deadlineNanos) -> {
-        asked.add(command.tags());
-        answers.add(new CompletableFuture<>());
-        return answers.get(answers.size() - 1);
-    });
+    private final Additions additions = new Additions(
+            (command, deadlineNanos) -> {
+                asked.add(command.tags());
+                answers.add(new CompletableFuture<>());
+                return answers.get(answers.size() - 1);
+            },
+            () -> 0);
+    private Duration deadline = Duration.ofSeconds(1);
 
     private CompletionStage<Written> add(long generation, String... tags) {
         return additions.add(
                 new RegisterCommand(
                         BOOKS, List.of(tags), Optional.empty(), RegisterMode.ADD, OptionalLong.of(generation)),
-                0);
+                deadline.toNanos());
     }
 
     @Test
@@ -90,5 +93,14 @@ class AdditionsTest {
         add(7, "beyond");
 
         assertThat(asked).containsExactly(List.of("a"), List.of("newer"), List.of("beyond"));
+    }
+
+    @Test
+    void partWithLittleTimeDoesntWait() {
+        add(7, "a");
+        deadline = Duration.ofMillis(100);
+        add(7, "b");
+
+        assertThat(asked).containsExactly(List.of("a"), List.of("b"));
     }
 }

@@ -114,4 +114,13 @@ class RenewalsTest {
         assertThat(votes.toCompletableFuture().join().result(List.of(new LeaseRef(new InstanceId("unheard"), 2))))
                 .isEmpty();
     }
+
+    @Test
+    void nothingIsLeftWaitingAtTheEnd() {
+        IntStream.range(0, 50).forEach(i -> beat(i, SECOND, () -> {}));
+        renewals.close();
+        time.run(ROUND_TRIP.multipliedBy(2));
+
+        assertThat(waits).hasSize(50);
+    }
 }
