@@ -13,24 +13,15 @@ final class ConnectionClock {
 
     static final int HEADWAY_BYTES_MIN = 1 << 14;
 
-    /** A loop that sleeps for more than this part of its time has some to spare. */
-    private static final int SPARE_PART = 10;
-
     private final long firstFrameTimeoutNanos;
     private final long stalledFrameTimeoutNanos;
     private final long idleTimeoutNanos;
     private final long openedNanos;
-    private final LoopTimes loop;
 
     private boolean anyMessage;
     private boolean paused;
-    private long pausedNanos;
-    private long idleBeforePauseNanos;
-    private long lastReadNanos;
-    /** Since when what was read last may have waited in the kernel, and whether more may wait there. */
-    private long unreadSinceNanos;
 
-    private boolean moreUnread;
+    private long lastReadNanos;
     private long lastCallEndNanos;
     /** Since when the message on its way is watched, and the bytes that have come since. */
     private long windowNanos;
@@ -42,8 +33,7 @@ final class ConnectionClock {
     private long closingNanos;
     private boolean closing;
 
-    ConnectionClock(RpcLimits limits, LoopTimes loop, long nowNanos) {
-        this.loop = loop;
+    ConnectionClock(RpcLimits limits, long nowNanos) {
         firstFrameTimeoutNanos = limits.firstFrameTimeout().toNanos();
         stalledFrameTimeoutNanos = limits.stalledFrameTimeout().toNanos();
         idleTimeoutNanos = limits.idleTimeout().toNanos();
@@ -52,13 +42,8 @@ final class ConnectionClock {
         lastCallEndNanos = nowNanos;
     }
 
-    /** @param more may be there to read */
-    void received(int bytes, boolean more, long nowNanos) {
+    void received(int bytes, long nowNanos) {
         lastReadNanos = nowNanos;
-        if (!moreUnread) {
-            unreadSinceNanos = loop.unreadSince(nowNanos);
-        }
-        moreUnread = more;
         if (!windowOpen) {
             windowOpen = true;
             windowNanos = nowNanos;
@@ -80,26 +65,14 @@ final class ConnectionClock {
     void readingChanged(boolean reads, long nowNanos) {
         paused = !reads;
         windowOpen = false;
-        if (paused) {
-            pausedNanos = nowNanos;
-            idleBeforePauseNanos = loop.idleNanosUntil(nowNanos);
-            return;
+        if (reads) {
+            lastReadNanos = nowNanos;
         }
-        lastReadNanos = nowNanos;
-        // Where the loop had time to spare, bytes were left for their sender's own reasons. Otherwise their wait goes
-        // on: long
-        // answers pause a connection with every read, and no overload would be seen if each pause began the count anew.
-        moreUnread &= loop.idleNanosUntil(nowNanos) - idleBeforePauseNanos <= (nowNanos - pausedNanos) / SPARE_PART;
     }
 
     void writabilityChanged(boolean writable, long nowNanos) {
         unwritableNanos = nowNanos;
         bytesBeforeWritable = writable ? -1 : Long.MAX_VALUE;
-    }
-
-    /** Since when what was read last may have waited to be read. */
-    long unreadSinceNanos() {
-        return unreadSinceNanos;
     }
 
     long lastReadNanos() {

@@ -16,6 +16,7 @@ public final class LoopTimes {
     private static final long POLL_NANOS_MAX = 1_000_000;
 
     private final LongSupplier nanoTicker;
+    private long round;
     private long idleNanos;
     private long roundNanos;
     private long polledNanos;
@@ -44,7 +45,13 @@ public final class LoopTimes {
         return polling ? idleNanos + woken(nowNanos) - roundNanos : idleNanos;
     }
 
+    /** How many rounds have begun. */
+    long round() {
+        return round;
+    }
+
     void roundBegins() {
+        round++;
         polling = true;
         roundNanos = nanoTicker.getAsLong();
         polledBeforeNanos = polledNanos;
@@ -70,8 +77,12 @@ public final class LoopTimes {
 
     /** Since when bytes that are found now may have waited, on a connection that had none the last time. */
     public long unreadSince(long nowNanos) {
-        boolean slept = woken(nowNanos) - roundNanos > POLL_NANOS_MAX && maySleep();
-        return slept ? wokenNanos : polledBeforeNanos;
+        return hasSlept(nowNanos) ? wokenNanos : polledBeforeNanos;
+    }
+
+    /** Whether the poll of this round had to wait. */
+    boolean hasSlept(long nowNanos) {
+        return woken(nowNanos) - roundNanos > POLL_NANOS_MAX && maySleep();
     }
 
     private long woken(long nowNanos) {

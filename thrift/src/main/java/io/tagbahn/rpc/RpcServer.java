@@ -129,8 +129,10 @@ public final class RpcServer implements AutoCloseable {
     }
 
     private void open(Channel channel) {
-        ServerConnection connection = new ServerConnection(shared, channel);
+        Backlog backlog = new Backlog(shared.loops.times(channel.eventLoop()), shared.nanoTicker);
+        ServerConnection connection = new ServerConnection(shared, channel, backlog);
         connections.add(channel, connection);
+        channel.pipeline().addLast("backlog", backlog);
         shared.tls.ifPresent(
                 tls -> channel.pipeline().addLast("tls", Handshakes.handler(tls, shared.limits.firstFrameTimeout())));
         channel.pipeline().addLast("rpc", connection);

@@ -47,6 +47,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final MessageCutter cutter;
     private final ConnectionClock clock;
+    private final Backlog backlog;
     private final AnswerBatch batch;
     private final AnswerQueue answers;
     private final Queue<CallInFlight> completed = new ConcurrentLinkedQueue<>();
@@ -71,14 +72,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private Optional<String> peerName = Optional.empty();
     private @Nullable CloseReason closeReason;
 
-    ServerConnection(ServerShared shared, Channel channel) {
+    ServerConnection(ServerShared shared, Channel channel, Backlog backlog) {
         this.shared = shared;
+        this.backlog = backlog;
         this.channel = channel;
         cutter = new MessageCutter(channel.alloc(), shared.messageLimits);
         batch = new AnswerBatch(shared, channel);
         answers = new AnswerQueue(channel, batch, this::form);
-        clock = new ConnectionClock(
-                shared.limits, shared.loops.times(channel.eventLoop()), shared.nanoTicker.getAsLong());
+        clock = new ConnectionClock(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
     }
 
@@ -117,7 +118,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         reading = true;
         shared.counters.bytesIn.add(bytes.readableBytes());
-        clock.received(bytes.readableBytes(), !bytes.isWritable(), shared.nanoTicker.getAsLong());
+        clock.received(bytes.readableBytes(), shared.nanoTicker.getAsLong());
         cutter.add(bytes);
         serve();
     }
@@ -173,6 +174,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         boolean read = mayBegin();
         if (channel.config().isAutoRead() != read) {
             clock.readingChanged(read, shared.nanoTicker.getAsLong());
+            backlog.readingChanged(read);
             channel.config().setAutoRead(read);
         }
     }
@@ -228,7 +230,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private boolean isRefused(CallInFlight call) {
         long nowNanos = call.begunNanos;
         Optional<? extends TSerializable> refusal =
-                shared.door(channel.eventLoop()).refusal(call.method, nowNanos - clock.unreadSinceNanos(), nowNanos);
+                shared.door(channel.eventLoop()).refusal(call.method, nowNanos - backlog.sinceNanos(), nowNanos);
         refusal.ifPresent(answer -> finish(call, answer));
         return refusal.isPresent();
     }
