@@ -40,6 +40,9 @@ public final class LoopAdmission {
     /** What is left in a window of what was believed to be possible, where less is served. */
     private static final double POSSIBLE_KEPT = 0.99;
 
+    /** A wait below this part of the target is none. Half of it would prefer the first connections of each round. */
+    private static final int CAUGHT_UP_PART = 3;
+
     /** So few calls of a class are always let in that their cost stays known. */
     private static final double SHARE_MIN = 0.005;
 
@@ -122,7 +125,8 @@ public final class LoopAdmission {
         if (waited > of.delayNanosMax) {
             return Decision.LATE;
         }
-        if (!passes(of.share)) {
+        // Shares lag behind: a thread that has caught up would refuse calls, and then have nothing to do.
+        if (waited >= of.targetNanos / CAUGHT_UP_PART && !passes(of.share)) {
             return Decision.SHED;
         }
         admitted++;

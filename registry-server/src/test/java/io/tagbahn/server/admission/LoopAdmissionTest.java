@@ -187,4 +187,16 @@ final class LoopAdmissionTest {
                     .isEqualTo(old ? Decision.LATE : Decision.ADMITTED);
         }
     }
+
+    @Test
+    void loopThatHasCaughtUpShedsNothingWhileSharesLagBehind() {
+        SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
+        loop.run(3 * SECOND, reads(10));
+
+        for (int call = 0; call < 100; call++) {
+            assertThat(loop.admission().decide(Criticality.NORMAL, SECOND / 1_000, 3 * SECOND))
+                    .isEqualTo(Decision.ADMITTED);
+        }
+        assertThat(loop.admission().isShedding()).isTrue();
+    }
 }
