@@ -65,6 +65,7 @@ final class HostChoice {
         private final long now;
         private final double chance;
         private boolean needsRoom = true;
+        private boolean wary;
         private boolean again;
 
         Query(HostSet hosts, List<TrackedHost> tried, long now, double chance) {
@@ -76,7 +77,13 @@ final class HostChoice {
 
         @Nullable
         TrackedHost best() {
+            // A call that has failed once has few attempts left: none to find out whether a host is well again.
+            wary = !tried.isEmpty() && !byChance;
             TrackedHost best = untried();
+            if (best == null && wary) {
+                wary = false;
+                best = untried();
+            }
             if (best == null && !tried.isEmpty()) {
                 again = true;
                 best = untried();
@@ -161,6 +168,7 @@ final class HostChoice {
             return (again || !isTried(host))
                     && pending < perHostMax
                     && host.isOpen(now)
+                    && !(wary && host.isSuspect(now))
                     && (!needsRoom || host.room().takes(pending, chance));
         }
 

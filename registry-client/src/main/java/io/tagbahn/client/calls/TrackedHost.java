@@ -39,6 +39,7 @@ final class TrackedHost {
     private volatile PeakEwma latency;
     private volatile long restUntilNanos;
     private volatile boolean answered;
+    private volatile boolean failedLast;
     private volatile boolean ramping;
     /** Since when it has said nothing to the calls under way; means something while there are some. */
     private volatile long quietSinceNanos;
@@ -136,6 +137,11 @@ final class TrackedHost {
         return usualNanos > 0 && nowNanos - quietSinceNanos > Math.max(STALLING_NANOS_MIN, STALLING_TIMES * usualNanos);
     }
 
+    /** Whether its last call failed, or it stalls: too little for its breaker to open. */
+    boolean isSuspect(long nowNanos) {
+        return failedLast || stalls(nowNanos);
+    }
+
     /** A call went to another host because this one stalls. */
     void spare() {
         spared.updateAndGet(before -> Math.min(SPARED_MAX, before + 1));
@@ -226,6 +232,7 @@ final class TrackedHost {
         if (outcome == FailureOrAnswer.NOTHING) {
             return;
         }
+        failedLast = outcome == FailureOrAnswer.HOST_FAILURE;
         if (!timedOut) {
             quietSinceNanos = nowNanos;
             spared.set(0);

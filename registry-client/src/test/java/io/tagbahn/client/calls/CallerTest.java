@@ -140,6 +140,27 @@ final class CallerTest {
     }
 
     @Test
+    void repetitionsAvoidHostsThatHaveJustFailed() {
+        Caller caller = callerOf(8, CallerConfig.defaults());
+        Instance well = caller.hosts().get(0).instance();
+
+        for (int i = 0; i < 15; i++) {
+            make(
+                    caller,
+                    Idempotency.IDEMPOTENT,
+                    host -> host.instance().equals(well) ? answering(host) : failing(host, new NotSent("refused")));
+        }
+
+        Set<Instance> seen = new HashSet<>();
+        for (CalledHost host : asked) {
+            if (!seen.add(host.instance()) && host.attempt() > 0) {
+                assertThat(host.instance()).isEqualTo(well);
+            }
+        }
+        assertThat(caller.counters().retries()).isGreaterThan(7);
+    }
+
+    @Test
     void onlyHostIsAskedAgainAfterPause() {
         Caller caller = callerOf(1, CallerConfig.defaults());
         CompletableFuture<String> answer = call(
