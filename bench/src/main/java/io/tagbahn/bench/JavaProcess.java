@@ -40,13 +40,15 @@ public final class JavaProcess implements AutoCloseable {
                 "-Xlog:all=warning:stderr",
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=10",
-                "-XX:MinHeapFreeRatio=20",
-                "-XX:MaxHeapFreeRatio=30",
+                "-XX:MinHeapFreeRatio=10",
+                "-XX:MaxHeapFreeRatio=15",
                 "-XX:+UnlockExperimentalVMOptions",
                 "-XX:G1ExpandByPercentOfAvailable=0",
                 "-XX:G1HeapRegionSize=1m",
                 "-XX:-G1UseAdaptiveIHOP",
-                "-XX:InitiatingHeapOccupancyPercent=80",
+                "-XX:InitiatingHeapOccupancyPercent=90",
+                "-XX:G1ReservePercent=2",
+                "-XX:MarkStackSize=128k",
                 "-XX:MaxTenuringThreshold=1",
                 "-Xms128m",
                 "-XX:MaxNewSize=64m",
@@ -80,6 +82,7 @@ public final class JavaProcess implements AutoCloseable {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(log);
         builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
+        builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "1048576");
         return new JavaProcess(main.getSimpleName(), builder.start());
     }
 
