@@ -27,7 +27,11 @@ final class Budget {
     private static final long CHARS_MAX = 32_000_000;
 
     private static final int STEPS_PER_LOOK = 64;
-    private static final long WORK_NANOS = 1_000_000;
+
+    /** Between two rests. Linux lets even a thread of low priority use up its slice, and a lookup waits for that. */
+    private static final long WORK_NANOS = 100_000;
+
+    private static final long REST_NANOS_MAX = 10_000_000;
 
     private final SparqlTerms terms;
     private final LongSupplier ticker;
@@ -80,8 +84,7 @@ final class Budget {
         long worked = now - turnNanos;
         if (worked >= WORK_NANOS && terms.dutyPercent() < 100) {
             // Lookups are waited for by somebody; a query may take a little longer.
-            LockSupport.parkNanos(
-                    Math.min(10 * WORK_NANOS, worked * (100 - terms.dutyPercent()) / terms.dutyPercent()));
+            LockSupport.parkNanos(Math.min(REST_NANOS_MAX, worked * (100 - terms.dutyPercent()) / terms.dutyPercent()));
             turnNanos = ticker.getAsLong();
         }
     }
