@@ -91,7 +91,7 @@ class RegistryClient {
   /**
    * Calls a method, again where that can help, within one deadline.
    *
-   * @param {(context) => unknown} argument what the method takes, made for each attempt with its context
+   * @param {(context) => unknown} argument what the method takes, made for each attempt with its context; an array where it takes several
    */
   async call(method, argument, { timeoutMillis = this.timeoutMillis, kind = 'call', attemptsMax = ATTEMPTS_MAX } = {}) {
     const end = Date.now() + timeoutMillis;
@@ -101,7 +101,8 @@ class RegistryClient {
       // While other attempts may follow, one gets half of what is left.
       const share = attempt + 1 < attemptsMax && kind === 'call' ? left / 2 : left;
       try {
-        return await within(share, method, this.connection(node, kind).call(method, argument(this.context(share, attempt))));
+        const args = [argument(this.context(share, attempt))].flat();
+        return await within(share, method, this.connection(node, kind).call(method, ...args));
       } catch (error) {
         const next = remedy(error);
         if (next.reconnect) {
@@ -121,6 +122,17 @@ class RegistryClient {
     }
   }
 
+  /**
+   * Registers an instance once; nobody renews its lease, as keepRegistered does.
+   *
+   * @param {{leaseMillis?: number, generation?: number, mode?: number}} more
+   */
+  advertise(instance, serviceTags, more = {}) {
+    return this.call('advertise', (context) => new types.RegisterQuery({
+      instance: new types.Instance(instance), serviceTags, ...more, context: critical(context),
+    }));
+  }
+
   discover(serviceName) {
     return this.call('discover', (context) => new types.DiscoveryQuery({ serviceName, context }));
   }
@@ -136,6 +148,14 @@ class RegistryClient {
 
   serviceNames(prefix, cursor) {
     return this.call('serviceNames', (context) => new types.ServiceNamesQuery({ prefix, cursor, context }));
+  }
+
+  /** A page of all entries, or of what has changed since a page's token; waits for a change, 30 s at most, where told to. */
+  catalog({ token, limit, waitMillis = 0 } = {}) {
+    const wait = Math.min(waitMillis, WATCH_WAIT_MILLIS);
+    return this.call('catalog', (context) => new types.CatalogQuery({ token, limit, waitMillis: wait, context }), {
+      timeoutMillis: this.timeoutMillis + wait, kind: wait > 0 ? 'catalog' : 'call',
+    });
   }
 
   /** @param {{iri: string, document: Buffer, mediaType: string, dryRun?: boolean}} query */
@@ -163,8 +183,30 @@ class RegistryClient {
     return this.call('members', (context) => context);
   }
 
+  owners(tag) {
+    return this.call('owners', (context) => [tag, context]);
+  }
+
   status() {
     return this.call('status', (context) => context);
+  }
+
+  /**
+   * An attempt whose answer is lost may leave a token behind whose secret nobody has.
+   *
+   * @param {number[]} scopes of types.Scope
+   * @param {{limits?: object, ttlMillis?: number, note?: string}} more
+   */
+  createToken(scopes, more = {}) {
+    return this.call('createToken', (context) => new types.TokenQuery({ scopes, ...more, context }));
+  }
+
+  listTokens() {
+    return this.call('listTokens', (context) => context);
+  }
+
+  revokeToken(id) {
+    return this.call('revokeToken', (context) => new types.TokenIdQuery({ id, context }));
   }
 
   /**

@@ -100,6 +100,29 @@ test('an ontology is put, used to find what is meant, listed and removed', async
   });
 });
 
+test('what is advertised is in the catalogue and has owners', async () => {
+  await withClient({}, async (client) => {
+    const name = `advertised-${process.pid}`;
+    const grant = await client.advertise(instance(name), [], { leaseMillis: 60000 });
+    assert.strictEqual(Number(grant.leaseMillis), 60000);
+    const page = await client.catalog();
+    assert.ok(page.reset && page.added.includes(name));
+    assert.strictEqual((await client.catalog({ token: page.token, waitMillis: 1 })).reset, false);
+    assert.deepStrictEqual(await client.owners(name), [(await client.status()).id]);
+  });
+});
+
+test('a token is made, listed and revoked', async () => {
+  await withClient({}, async (client) => {
+    const made = await client.createToken([types.Scope.READ], { note: 'the shop' });
+    const listed = async () => (await client.listTokens()).find((info) => info.id === made.info.id);
+    assert.ok(made.token.startsWith('tgb_'));
+    assert.strictEqual((await listed()).note, 'the shop');
+    assert.deepStrictEqual(await client.revokeToken(made.info.id), []);
+    assert.ok(Number((await listed()).revokedMillis) > 0);
+  });
+});
+
 test('signals are obeyed: elsewhere at once, later after the time that is named, and never where nothing helps', async () => {
   await withClient({ nodes: [TROUBLE, NODE] }, async (client) => {
     client.place = 0;

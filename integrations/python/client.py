@@ -90,7 +90,7 @@ class RegistryClient:
     def call(self, method, argument, timeout_seconds=None, attempts_max=ATTEMPTS_MAX, ended=None):
         """Calls a method, again where that can help, within one deadline.
 
-        argument makes what the method takes out of the context of an attempt.
+        argument makes what the method takes out of the context of an attempt: a tuple where it takes several.
         """
         end = time.monotonic() + (self.timeout_seconds if timeout_seconds is None else timeout_seconds)
         ended = ended or self._ended
@@ -118,10 +118,11 @@ class RegistryClient:
 
     def _once(self, node, method, argument, seconds):
         """A connection carries one call at a time: it is taken for the call, and put back only where that ended well."""
+        arguments = argument if isinstance(argument, tuple) else (argument,)
         connection = self._taken(node)
         connection.set_timeout(max(1, int(seconds * 1000)))
         try:
-            answer = getattr(connection.client, method)(argument)
+            answer = getattr(connection.client, method)(*arguments)
         except DECLARED:
             self._put_back(node, connection)  # an answer like any other
             raise
@@ -149,6 +150,13 @@ class RegistryClient:
                 return
         connection.close()
 
+    def advertise(self, instance, tags, **more):
+        """Registers an instance once; nobody renews its lease, as keep_registered does."""
+        return self.call(
+            "advertise",
+            lambda context: types.RegisterQuery(instance=instance, serviceTags=tags, context=critical(context), **more),
+        )
+
     def discover(self, service_name):
         return self.call("discover", lambda context: types.DiscoveryQuery(serviceName=service_name, context=context))
 
@@ -161,6 +169,15 @@ class RegistryClient:
     def service_names(self, prefix=None, cursor=None):
         return self.call(
             "serviceNames", lambda context: types.ServiceNamesQuery(prefix=prefix, cursor=cursor, context=context)
+        )
+
+    def catalog(self, token=None, limit=None, wait_seconds=0.0):
+        """A page of all entries, or of what has changed since a page's token; waits for a change where told to."""
+        wait_millis = int(wait_seconds * 1000)
+        return self.call(
+            "catalog",
+            lambda context: types.CatalogQuery(token=token, limit=limit, waitMillis=wait_millis, context=context),
+            timeout_seconds=self.timeout_seconds + 2 * wait_seconds,  # the first attempt gets half
         )
 
     def put_ontology(self, iri, document, media_type, dry_run=False):
@@ -189,8 +206,21 @@ class RegistryClient:
     def members(self):
         return self.call("members", lambda context: context)
 
+    def owners(self, tag):
+        return self.call("owners", lambda context: (tag, context))
+
     def status(self):
         return self.call("status", lambda context: context)
+
+    def create_token(self, scopes, **more):
+        """An attempt whose answer is lost may leave a token behind whose secret nobody has."""
+        return self.call("createToken", lambda context: types.TokenQuery(scopes=scopes, context=context, **more))
+
+    def list_tokens(self):
+        return self.call("listTokens", lambda context: context)
+
+    def revoke_token(self, token_id):
+        return self.call("revokeToken", lambda context: types.TokenIdQuery(id=token_id, context=context))
 
     # ---------------------------------------------------------------- what goes on
 

@@ -96,6 +96,25 @@ class ClientTest(unittest.TestCase):
             with self.assertRaises(types.NotFound):
                 client.get_ontology(base)
 
+    def test_what_is_advertised_is_in_the_catalogue_and_has_owners(self):
+        with RegistryClient([NODE]) as client:
+            name = f"python-advertised-{os.getpid()}"
+            self.assertEqual(60000, client.advertise(instance(name), [], leaseMillis=60000).leaseMillis)
+            page = client.catalog()
+            self.assertTrue(page.reset)
+            self.assertIn(name, page.added)
+            self.assertFalse(client.catalog(page.token, wait_seconds=0.001).reset)
+            self.assertEqual([client.status().id], client.owners(name))
+
+    def test_a_token_is_made_listed_and_revoked(self):
+        with RegistryClient([NODE]) as client:
+            made = client.create_token([types.Scope.READ], note="the shop")
+            self.assertTrue(made.token.startswith("tgb_"))
+            self.assertEqual([], client.revoke_token(made.info.id))
+            (listed,) = [info for info in client.list_tokens() if info.id == made.info.id]
+            self.assertEqual("the shop", listed.note)
+            self.assertIsNotNone(listed.revokedMillis)
+
     def test_signals_are_obeyed_and_a_node_that_hangs_costs_half_of_the_deadline(self):
         with RegistryClient([TROUBLE, NODE]) as client:
             client._place = 0

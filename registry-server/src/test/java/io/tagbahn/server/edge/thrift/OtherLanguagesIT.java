@@ -86,7 +86,7 @@ class OtherLanguagesIT {
         Path client = copyOf("node");
         requireOrSkip(succeeds(client, "npm", "--version") && succeeds(client, "node", "--version"), "Node.js");
         run(client, "npm", "ci", "--no-audit", "--no-fund");
-        assertThat(run(client, "node", "--test")).contains("# pass 19").contains("# fail 0");
+        assertThat(run(client, "node", "--test")).contains("# pass 21").contains("# fail 0");
         assertThat(run(client, "node", "example.js"))
                 .contains("watched: 0 instances")
                 .contains("deregistered");
@@ -100,7 +100,7 @@ class OtherLanguagesIT {
                 .findFirst();
         requireOrSkip(python.isPresent(), "Python with the thrift package");
         assertThat(run(client, python.orElseThrow(), "-m", "unittest", "-v"))
-                .contains("Ran 8 tests")
+                .contains("Ran 10 tests")
                 .contains("OK");
         assertThat(run(client, python.orElseThrow(), "example.py"))
                 .contains("watched: 0 instances")
