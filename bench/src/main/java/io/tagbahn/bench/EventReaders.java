@@ -15,7 +15,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 
 /** Readers of streams of events over HTTP, a connection each, that keep of an event no more than its token. */
 // Channels report what fails through their handlers: the futures that their methods answer say nothing new.
@@ -24,6 +26,9 @@ final class EventReaders implements AutoCloseable {
 
     /** Connections that are opened at a time. */
     private static final int OPENING_MAX = 64;
+
+    /** What a node that has just started says to some of so many. */
+    private static final Pattern REFUSAL = Pattern.compile("HTTP/1.1 (429|503)");
 
     private static final byte LINE_END = '\n';
 
@@ -107,6 +112,10 @@ final class EventReaders implements AutoCloseable {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
+            ask(context);
+        }
+
+        private void ask(ChannelHandlerContext context) {
             String request =
                     "GET /v1/watch?tag=" + tag + " HTTP/1.1\r\nhost: localhost\r\naccept: text/event-stream\r\n\r\n";
             context.writeAndFlush(
@@ -115,6 +124,11 @@ final class EventReaders implements AutoCloseable {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+            if (token.isEmpty()
+                    && REFUSAL.matcher(bytes.toString(StandardCharsets.US_ASCII))
+                            .lookingAt()) {
+                context.executor().schedule(() -> ask(context), 1, TimeUnit.SECONDS);
+            }
             while (bytes.isReadable()) {
                 if (!isBegun) {
                     isBegun = true;

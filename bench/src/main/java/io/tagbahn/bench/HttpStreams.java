@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.bench.load.Lookups;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -58,18 +60,17 @@ import org.HdrHistogram.Histogram;
  *
  * <pre>bench/run HttpStreams --streams 2000 --services 20 --changes 200 --rounds 1 --seconds 60</pre>
  *
- * <p>Each round has a part without streams and one with them, of so many seconds. {@code --lookups} is their rate, or
- * {@code auto} for a quarter of what a closed loop gets answered; {@code --sparql yes} has a heavy query in SPARQL under
- * way as long as there are streams, and reads metrics only then; {@code --scrapes} is how often a second they are read,
- * {@code --jvm} what the node's JVM is told besides, and {@code --set} settings of the node as {@code key=value}.
- * {@code --apart yes} is the floor: lookups go to a second node, which shares nothing with the busy one but the machine.
+ * <p>Each round has a part without streams and one with them, of so many seconds, for each load in {@code --lookups}: a rate,
+ * {@code closed} for as many as are answered, or a share of that such as {@code 25%}. {@code --echo yes} adds the floor: the
+ * same lookups at an echo, which shares nothing with the node but the machine. {@code --sparql yes} has a heavy query in
+ * SPARQL under way as long as there are streams, and reads metrics only then; {@code --scrapes} is how often a second they are
+ * read, {@code --jvm} what the node's JVM is told besides, and {@code --set} settings of the node as {@code key=value}.
  */
 public final class HttpStreams implements AutoCloseable {
 
-    private static final int RPC_CONNECTIONS = 4;
-    private static final int IN_FLIGHT = 16;
     private static final int HEALTH_PER_SECOND = 20;
     private static final int WARM_ROUNDS = 3;
+    private static final int WARM_PER_SECOND = 20_000;
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration QUERY = Duration.ofSeconds(3);
@@ -93,12 +94,23 @@ public final class HttpStreams implements AutoCloseable {
         }
     }
 
+    /** Lookups at a rate, or else as many as are answered. */
+    private record Load(boolean onEcho, OptionalDouble perSecond) {
+        @Override
+        public String toString() {
+            return (perSecond.isEmpty()
+                            ? "a closed loop of lookups"
+                            : Math.round(perSecond.getAsDouble()) + " lookups/s")
+                    + (onEcho ? " at the echo" : " at the node");
+        }
+    }
+
     private final PrintStream out = System.out;
     private final Map<String, String> options;
     private final JavaProcess node;
     private final RpcLoops rpcLoops = RpcLoops.start("calls", 1, System::nanoTime);
     private final RpcLoops readerLoops = RpcLoops.start("readers", 1, System::nanoTime);
-    private final List<RpcClient> clients = new ArrayList<>();
+    private final Lookups lookups;
     private final RpcClient changing;
     private final InetSocketAddress http;
     private final HttpClient web = HttpClient.newBuilder()
@@ -108,21 +120,14 @@ public final class HttpStreams implements AutoCloseable {
     private final ExecutorService loads = Executors.newCachedThreadPool();
     private final List<String> services = new ArrayList<>();
     private final AtomicLong generation = new AtomicLong();
-    private final AtomicInteger asked = new AtomicInteger();
 
-    private HttpStreams(Map<String, String> options, JavaProcess node, JavaProcess lookedUp) throws IOException {
+    private HttpStreams(Map<String, String> options, JavaProcess node, EchoProcess echo) throws IOException {
         this.options = options;
         this.node = node;
         HostPort address = HostPort.parse(node.answer("ready"));
         changing = RpcClient.create(
                 rpcLoops, loopback(address.port()), RpcClientConfig.defaults(), new SplittableRandom(0));
-        if (lookedUp != node) {
-            address = HostPort.parse(lookedUp.answer("ready"));
-        }
-        for (int i = 0; i < RPC_CONNECTIONS; i++) {
-            clients.add(RpcClient.create(
-                    rpcLoops, loopback(address.port()), RpcClientConfig.defaults(), new SplittableRandom(i)));
-        }
+        lookups = Lookups.start(address, changing, echo);
         node.say(ClusteredNode.HTTP);
         http = loopback(Integer.parseInt(node.answer()));
         for (int i = 0; i < number("--services", 20); i++) {
@@ -140,8 +145,8 @@ public final class HttpStreams implements AutoCloseable {
             options.put(args[i], args[i + 1]);
         }
         try (JavaProcess node = node(options);
-                JavaProcess other = options.getOrDefault("--apart", "no").equals("yes") ? node(options) : null;
-                HttpStreams bench = new HttpStreams(options, node, other == null ? node : other)) {
+                EchoProcess echo = EchoProcess.start();
+                HttpStreams bench = new HttpStreams(options, node, echo)) {
             bench.run();
         }
         System.exit(0); // the client of HTTP has threads that nobody ends
@@ -166,9 +171,9 @@ public final class HttpStreams implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         loads.shutdownNow();
-        clients.forEach(RpcClient::close);
+        lookups.close();
         changing.close();
         readerLoops.close();
         rpcLoops.close();
@@ -177,32 +182,44 @@ public final class HttpStreams implements AutoCloseable {
     // ------------------------------------------------------------ rounds
 
     private void run() throws Exception {
-        for (RpcClient client : List.of(changing, clients.get(0))) {
-            for (int i = 0; i < services.size() * number("--instances", 10); i++) {
-                register(client).toCompletableFuture().get();
+        for (int i = 0; i < services.size() * number("--instances", 10); i++) {
+            register().toCompletableFuture().get();
+        }
+        for (int i = 0; i < WARM_ROUNDS; i++) {
+            loadWithStreams(
+                    WARM_UP, new Load(false, i == 0 ? OptionalDouble.empty() : OptionalDouble.of(WARM_PER_SECOND)));
+        }
+        LoopOutcome possible = lookups.run(false, WARM_UP, OptionalDouble.empty());
+        out.printf("a closed loop of lookups: %s%n", possible.summary());
+        for (String wanted : options.getOrDefault("--lookups", "500").split(",", -1)) {
+            OptionalDouble perSecond = rate(wanted, possible.callsPerSecond());
+            compare(new Load(false, perSecond));
+            if (options.getOrDefault("--echo", "no").equals("yes")) {
+                lookups.run(true, WARM_UP, perSecond);
+                compare(new Load(true, perSecond));
             }
         }
-        LoopOutcome possible = new ClosedLoop(
-                        RPC_CONNECTIONS, IN_FLIGHT, System::nanoTime, connection -> () -> lookup(connection))
-                .run(WARM_UP);
-        String wanted = options.getOrDefault("--lookups", "500");
-        double lookupsPerSecond = wanted.equals("auto") ? possible.callsPerSecond() / 4 : Integer.parseInt(wanted);
-        out.printf("a closed loop of lookups: %s%n", possible.summary());
-        out.printf("each part: %,.0f lookups/s, %d registrations/s%n", lookupsPerSecond, number("--changes", 200));
+    }
+
+    private static OptionalDouble rate(String wanted, double possible) {
+        if (wanted.equals("closed")) {
+            return OptionalDouble.empty();
+        }
+        double number = Double.parseDouble(wanted.replace("%", ""));
+        return OptionalDouble.of(wanted.endsWith("%") ? possible * number / 100 : number);
+    }
+
+    private void compare(Load load) throws Exception {
+        out.printf("%n%s, %d registrations/s%n", load, number("--changes", 200));
         int rounds = number("--rounds", 1);
         Duration length = Duration.ofSeconds(number("--seconds", 60));
         Map<Asked, Histogram> quiet = new EnumMap<>(Asked.class);
         Map<Asked, Histogram> busy = new EnumMap<>(Asked.class);
-        for (int i = 0; i < WARM_ROUNDS; i++) {
-            loadWithStreams(WARM_UP, lookupsPerSecond); // nothing is compiled yet
-        }
         double[] ratios = new double[rounds];
         for (int round = 0; round < rounds; round++) {
             boolean isEven = round % 2 == 0; // what changes from minute to minute falls on both alike
-            Map<Asked, LoopOutcome> first =
-                    isEven ? loadAlone(length, lookupsPerSecond) : loadWithStreams(length, lookupsPerSecond);
-            Map<Asked, LoopOutcome> second =
-                    isEven ? loadWithStreams(length, lookupsPerSecond) : loadAlone(length, lookupsPerSecond);
+            Map<Asked, LoopOutcome> first = isEven ? loadAlone(length, load) : loadWithStreams(length, load);
+            Map<Asked, LoopOutcome> second = isEven ? loadWithStreams(length, load) : loadAlone(length, load);
             Map<Asked, LoopOutcome> without = isEven ? first : second;
             Map<Asked, LoopOutcome> with = isEven ? second : first;
             ratios[round] = p99Millis(with) / p99Millis(without);
@@ -247,8 +264,12 @@ public final class HttpStreams implements AutoCloseable {
 
     private static String shown(Histogram nanos) {
         return String.format(
-                "%,8d: p50 %.2f ms, p99 %.2f ms, slowest %.1f ms",
-                nanos.getTotalCount(), millis(nanos, 50), millis(nanos, 99), nanos.getMaxValue() / 1e6);
+                "%,8d: p50 %.2f ms, p95 %.2f ms, p99 %.2f ms, slowest %.1f ms",
+                nanos.getTotalCount(),
+                millis(nanos, 50),
+                millis(nanos, 95),
+                millis(nanos, 99),
+                nanos.getMaxValue() / 1e6);
     }
 
     private static double millis(Histogram nanos, double percentile) {
@@ -256,15 +277,15 @@ public final class HttpStreams implements AutoCloseable {
     }
 
     /** What a heavy query is under way beside, is compared with a node that nobody reads the metrics of. */
-    private Map<Asked, LoopOutcome> loadAlone(Duration length, double lookupsPerSecond) throws Exception {
-        return load(length, lookupsPerSecond, !hasQuery());
+    private Map<Asked, LoopOutcome> loadAlone(Duration length, Load load) throws Exception {
+        return load(length, load, !hasQuery());
     }
 
     private boolean hasQuery() {
         return options.getOrDefault("--sparql", "no").equals("yes");
     }
 
-    private Map<Asked, LoopOutcome> loadWithStreams(Duration length, double lookupsPerSecond) throws Exception {
+    private Map<Asked, LoopOutcome> loadWithStreams(Duration length, Load load) throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<?> queried = CompletableFuture.completedFuture(null);
         try (EventReaders readers = EventReaders.open(readerLoops, http, services, number("--streams", 2_000))) {
@@ -275,7 +296,7 @@ public final class HttpStreams implements AutoCloseable {
             }
             long before = readers.events();
             Duration cpuBefore = JavaProcess.cpu(node.pid());
-            Map<Asked, LoopOutcome> outcomes = load(length, lookupsPerSecond, true);
+            Map<Asked, LoopOutcome> outcomes = load(length, load, true);
             out.printf(
                     "%,.0f events/s, %d streams ended, %d queries in SPARQL over, CPU of the node %.2f, %d MiB"
                             + " resident%n",
@@ -321,15 +342,15 @@ public final class HttpStreams implements AutoCloseable {
 
     // ------------------------------------------------------------ load
 
-    private Map<Asked, LoopOutcome> load(Duration length, double lookupsPerSecond, boolean scraped) throws Exception {
+    private Map<Asked, LoopOutcome> load(Duration length, Load load, boolean scraped) throws Exception {
         Map<Asked, Future<LoopOutcome>> running = new EnumMap<>(Asked.class);
         running.put(Asked.HEALTH, begin(HEALTH_PER_SECOND, () -> get("/health/live"), length));
         if (scraped) {
             running.put(Asked.METRICS, begin(number("--scrapes", 1), () -> get("/metrics"), length));
         }
-        running.put(Asked.CHANGES, begin(number("--changes", 200), () -> register(changing), length));
-        running.put(Asked.LOOKUPS, begin(lookupsPerSecond, () -> lookup(asked.get() % RPC_CONNECTIONS), length));
+        running.put(Asked.CHANGES, begin(number("--changes", 200), this::register, length));
         Map<Asked, LoopOutcome> outcomes = new EnumMap<>(Asked.class);
+        outcomes.put(Asked.LOOKUPS, lookups.run(load.onEcho(), length, load.perSecond()));
         for (Map.Entry<Asked, Future<LoopOutcome>> each : running.entrySet()) {
             outcomes.put(each.getKey(), each.getValue().get());
         }
@@ -369,13 +390,8 @@ public final class HttpStreams implements AutoCloseable {
         });
     }
 
-    private CompletionStage<?> lookup(int connection) {
-        return WireCall.tagDiscover(List.of(services.get(asked.getAndIncrement() % services.size())))
-                .on(clients.get(connection));
-    }
-
     /** Registers the next instance of the next service anew, at another place than before. */
-    private CompletionStage<?> register(RpcClient client) {
+    private CompletionStage<?> register() {
         int number = (int) generation.incrementAndGet();
         int service = number % services.size();
         int instance = number / services.size() % number("--instances", 10);
@@ -394,6 +410,6 @@ public final class HttpStreams implements AutoCloseable {
                         "advertise",
                         new Discovery.advertise_args(WireLease.toWire(request, CallContext.NONE)),
                         Discovery.advertise_result::new)
-                .on(client);
+                .on(changing);
     }
 }

@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
                         + " parts them, and prints what came of it beside what was hoped for.",
         footer = {
             "",
-            "Scenarios: kill, pause, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage, lease,",
-            "churn, everywhere, upgrade (needs --from).",
+            "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
+            "lease, churn, everywhere, upgrade (needs --from).",
             "Exits with 0 where all was as hoped for or could not be tried, otherwise with 1.",
             "",
             "Examples:",

@@ -98,8 +98,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description =
-                    "How often each load is offered where all keep to the contract; the median is told. Default: 5.")
+            description = "How often each load is offered where all keep to the contract. Default: 5.")
     private @Nullable Integer rounds;
 
     BenchOverloadCommand(Environment environment) {

@@ -16,6 +16,7 @@ public final class Chaos {
     private static final List<Scenario> ALL = List.of(
             new KillScenario(),
             new PauseScenario(),
+            new StuckScenario(),
             new StarveScenario(),
             new BurstScenario(),
             new RejoinScenario(),

@@ -7,6 +7,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Whether a node finds all that is registered. */
@@ -19,11 +20,16 @@ final class Completeness {
 
     /** Tags that the node doesn't find, or not as they are registered. A call that fails is made again. */
     static int missing(ProcessNode node, Fleet fleet, Consumer<String> progress) {
-        List<String> tags = fleet.tags();
+        return missing(node, fleet.instanceByTag(), progress);
+    }
+
+    /** The same of tags that each lead to the instance of an id. */
+    static int missing(ProcessNode node, Map<String, String> instanceByTag, Consumer<String> progress) {
+        List<String> tags = List.copyOf(instanceByTag.keySet());
         try (RegistryClient client = node.client()) {
             for (int tried = 0; tried < TRIES; tried++) {
                 try {
-                    return count(client.tagDiscover(tags), fleet);
+                    return count(client.tagDiscover(tags), instanceByTag);
                 } catch (RegistryException e) {
                     progress.accept(node.id() + ", asked for all tags: " + e);
                     Waiting.pause(PAUSE);
@@ -33,16 +39,12 @@ final class Completeness {
         return tags.size();
     }
 
-    private static int count(TagPeers found, Fleet fleet) {
+    private static int count(TagPeers found, Map<String, String> instanceByTag) {
         int missing = 0;
-        for (String tag : fleet.tags()) {
+        for (String tag : instanceByTag.keySet()) {
             List<Instance> instances = found.instances().getOrDefault(tag, List.of());
-            boolean right = instances.size() == 1
-                    && instances
-                            .get(0)
-                            .id()
-                            .value()
-                            .equals(fleet.instanceByTag().get(tag));
+            boolean right =
+                    instances.size() == 1 && instances.get(0).id().value().equals(instanceByTag.get(tag));
             missing += right ? 0 : 1;
         }
         return missing;

@@ -9,6 +9,7 @@ import org.HdrHistogram.Histogram;
 final class Figures {
 
     private static final double NANOS_PER_MILLI = 1e6;
+    private static final long NANOS_PER_MICRO = 1_000;
 
     private final Map<String, Object> byName = new LinkedHashMap<>();
 
@@ -32,6 +33,15 @@ final class Figures {
             withMillis(name + "P50Millis", nanos.getValueAtPercentile(50));
             withMillis(name + "P99Millis", nanos.getValueAtPercentile(99));
             withMillis(name + "MaxMillis", nanos.getMaxValue());
+        }
+        return this;
+    }
+
+    /** Median and 99th percentile of times in nanoseconds, in microseconds: nothing where there are none. */
+    Figures withShortTimes(String name, Histogram nanos) {
+        if (nanos.getTotalCount() > 0) {
+            with(name + "P50Micros", nanos.getValueAtPercentile(50) / NANOS_PER_MICRO);
+            with(name + "P99Micros", nanos.getValueAtPercentile(99) / NANOS_PER_MICRO);
         }
         return this;
     }

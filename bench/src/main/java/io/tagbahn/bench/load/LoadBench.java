@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -30,6 +31,9 @@ public final class LoadBench implements AutoCloseable {
 
     /** Rates of a sweep, as shares of what a closed loop moves. */
     private static final double[] SWEEP = {0.1, 0.25, 0.5, 0.6, 0.7, 0.8, 0.9, 1.0};
+
+    /** A long run is about the nodes; their floor is known sooner. */
+    private static final Duration ECHO_LENGTH_MAX = Duration.ofSeconds(30);
 
     /** A rate that is kept may be missed by as much, for the calls under way at the end. */
     private static final double KEPT_SHARE = 0.98;
@@ -190,9 +194,10 @@ public final class LoadBench implements AutoCloseable {
     }
 
     private static Stage onEcho(Stage stage) {
+        Duration length = Collections.min(List.of(stage.length(), ECHO_LENGTH_MAX));
         return stage instanceof Stage.AtRate open
-                ? new Stage.AtRate(true, open.length(), open.perSecond())
-                : new Stage.InFlight(true, stage.length(), ((Stage.InFlight) stage).perConnection());
+                ? new Stage.AtRate(true, length, open.perSecond())
+                : new Stage.InFlight(true, length, ((Stage.InFlight) stage).perConnection());
     }
 
     private static LoopOutcome run(Stage stage, List<LoadProcess> processes) throws IOException {

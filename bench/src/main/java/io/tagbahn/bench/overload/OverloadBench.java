@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,19 +116,10 @@ public final class OverloadBench {
                                     .add(row(enforced, manners, times, cluster, offering, leases));
                         }
                     }
-                    byTimes.values().forEach(rounds -> rows.add(told(rounds)));
+                    byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
                 }
             }
         }
-    }
-
-    /** The round of median goodput; one in which leases were lost is never left out. */
-    private static OverloadRow told(List<OverloadRow> rounds) {
-        rounds.sort(Comparator.comparingDouble(OverloadRow::shareOfSustained));
-        return rounds.stream()
-                .filter(round -> round.leasesLost() > 0)
-                .findFirst()
-                .orElse(rounds.get((rounds.size() - 1) / 2));
     }
 
     private void pin(CountingCluster cluster, OfferingProcess offering) {

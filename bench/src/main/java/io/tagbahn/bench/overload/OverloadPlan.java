@@ -17,7 +17,7 @@ import java.util.List;
  * @param deadline of each call
  * @param length of each load
  * @param after how long half of what can be sustained is offered after each
- * @param rounds how often each load is offered where all keep to the contract; the one of median goodput is told
+ * @param rounds how often each load is offered where all keep to the contract
  */
 public record OverloadPlan(
         int nodes,

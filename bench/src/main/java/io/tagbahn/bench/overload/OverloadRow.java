@@ -3,6 +3,8 @@ package io.tagbahn.bench.overload;
 
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * What a load came to.
@@ -45,6 +47,41 @@ public record OverloadRow(
 
     public OverloadRow {
         nodeCpuSeconds = List.copyOf(nodeCpuSeconds);
+    }
+
+    /** Rounds of one load as one row: means of the rates, and of what has a limit the worst. */
+    static OverloadRow together(List<OverloadRow> rounds) {
+        OverloadRow first = rounds.get(0);
+        return new OverloadRow(
+                first.enforced,
+                first.manners,
+                first.times,
+                mean(rounds, OverloadRow::sustainedPerSecond),
+                mean(rounds, OverloadRow::offeredPerSecond),
+                mean(rounds, OverloadRow::goodPerSecond),
+                mean(rounds, OverloadRow::refusedPerSecond),
+                mean(rounds, OverloadRow::timedOutPerSecond),
+                mean(rounds, OverloadRow::keptBackPerSecond),
+                most(rounds, OverloadRow::amplification),
+                mean(rounds, OverloadRow::p50Millis),
+                most(rounds, OverloadRow::p99Millis),
+                mean(rounds, OverloadRow::cpuMicrosPerGood),
+                IntStream.range(0, first.nodeCpuSeconds.size())
+                        .mapToObj(node -> mean(rounds, round -> round.nodeCpuSeconds.get(node)))
+                        .toList(),
+                most(rounds, OverloadRow::beatsFailed),
+                rounds.stream().mapToInt(OverloadRow::leasesLost).sum(),
+                rounds.stream().allMatch(round -> round.backMillis.isPresent())
+                        ? OptionalDouble.of(most(rounds, round -> round.backMillis.orElseThrow()))
+                        : OptionalDouble.empty());
+    }
+
+    private static double mean(List<OverloadRow> rounds, ToDoubleFunction<OverloadRow> figure) {
+        return rounds.stream().mapToDouble(figure).average().orElseThrow();
+    }
+
+    private static double most(List<OverloadRow> rounds, ToDoubleFunction<OverloadRow> figure) {
+        return rounds.stream().mapToDouble(figure).max().orElseThrow();
     }
 
     /** How many times as much as all on average the node has worked that worked most. */

@@ -56,6 +56,18 @@ class OverloadReportTest {
     }
 
     @Test
+    void roundsGiveMeanRatesAndHideNoBadOne() {
+        OverloadRow good = row(true, Manners.OBEDIENT, 2, 1_000);
+        OverloadRow neverBack = row(false, Manners.OBEDIENT, 2, 100);
+
+        OverloadRow all = OverloadRow.together(List.of(good, neverBack, good));
+
+        assertThat(all.goodPerSecond()).isEqualTo(700);
+        assertThat(all.backMillis()).isEmpty();
+        assertThat(OverloadRow.together(List.of(good))).isEqualTo(good);
+    }
+
+    @Test
     void costsAreComparedAndLinesDrawn() {
         assertThat(Objects.requireNonNull(report.moreTables().get("costs")).get(1))
                 .containsExactly("40", "2", "0.05", "yes");

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.chaos;
+
+import io.tagbahn.bench.chaos.SteadyWrites.Stretch;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.server.ring.Placement;
+import io.tagbahn.server.ring.Ring;
+import io.tagbahn.server.ring.RingMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.HdrHistogram.Histogram;
+
+/**
+ * A node takes connections and never answers while registrations go on (FF-07): once the others have noticed, they
+ * are no slower than before, and it catches up when it wakes.
+ */
+final class StuckScenario implements Scenario {
+
+    private static final int NODES = 4;
+    private static final int REPLICAS = 3;
+    private static final int PER_SECOND = 500;
+    private static final int RISE_PERCENT_MAX = 20;
+    private static final Duration WARM = Duration.ofSeconds(30);
+    private static final Duration MEASURED = Duration.ofSeconds(15);
+    /** For the others to give it up, and to share out what it owned. */
+    private static final Duration NOTICING = Duration.ofSeconds(15);
+
+    private static final Duration QUICK_STRETCH = Duration.ofSeconds(4);
+    private static final Duration CATCH_UP_MAX = Duration.ofMinutes(1);
+
+    @Override
+    public String name() {
+        return "stuck";
+    }
+
+    @Override
+    public boolean isShort() {
+        return false;
+    }
+
+    @Override
+    public List<Finding> run(ChaosRun run) {
+        int size = run.nodesOr(NODES);
+        try (ProcessCluster cluster = run.cluster(name(), size, REPLICAS);
+                SteadyWrites writes = new SteadyWrites(cluster.nodes().subList(0, size - 1), PER_SECOND)) {
+            ProcessNode stuck = cluster.node(size - 1);
+            Finding frozen = freeze(run, cluster, stuck, writes);
+            return List.of(frozen, thaw(run, cluster, stuck, writes));
+        }
+    }
+
+    private Finding freeze(ChaosRun run, ProcessCluster cluster, ProcessNode stuck, SteadyWrites writes) {
+        Duration measured = run.quick() ? QUICK_STRETCH : MEASURED;
+        Stretch warming = writes.run(run.quick() ? QUICK_STRETCH : WARM);
+        run.tell("warmed up: " + warming.registered().summary());
+        Stretch before = writes.run(measured);
+        stuck.freeze();
+        Stretch noticing = writes.run(run.quick() ? QUICK_STRETCH : NOTICING);
+        Stretch frozen = writes.run(measured);
+        // Their heaps are small, and one that has run out of it ends.
+        long ended = cluster.nodes().stream().filter(node -> !node.isRunning()).count();
+
+        Figures figures = new Figures()
+                .with("what", "one is frozen")
+                .with("nodes", cluster.size())
+                .with("registrationsPerSecond", PER_SECOND);
+        add(figures, "before", before);
+        add(figures, "noticing", noticing);
+        add(figures, "frozen", frozen);
+        boolean noSlower = isNoSlower(
+                        before.registered().latencyNanos(), frozen.registered().latencyNanos())
+                && isNoSlower(before.visibleNanos(), frozen.visibleNanos());
+        String times = run.quick()
+                ? ""
+                : "; p99 of register and of visibility at most " + RISE_PERCENT_MAX + " % above those before";
+        return Finding.of(
+                name(),
+                figures.with("nodesEnded", ended),
+                "no node ends; once it is noticed, nothing fails or is unseen" + times,
+                ended == 0 && frozen.registered().failures() == 0 && frozen.unseen() == 0 && (run.quick() || noSlower));
+    }
+
+    private static void add(Figures figures, String name, Stretch stretch) {
+        figures.withShortTimes(name + "Register", stretch.registered().latencyNanos())
+                .withShortTimes(name + "Visible", stretch.visibleNanos())
+                .with(name + "Failed", stretch.registered().failures())
+                .with(name + "Unseen", stretch.unseen());
+    }
+
+    private static boolean isNoSlower(Histogram before, Histogram after) {
+        return after.getValueAtPercentile(99) * 100 <= before.getValueAtPercentile(99) * (100 + RISE_PERCENT_MAX);
+    }
+
+    private Finding thaw(ChaosRun run, ProcessCluster cluster, ProcessNode stuck, SteadyWrites writes) {
+        // Its answers alone would show nothing: it asks others for what it lacks.
+        long owned = owned(cluster, stuck, writes.entries());
+        long wokenNanos = System.nanoTime();
+        stuck.thaw();
+        try (MemberViews views = cluster.watch();
+                RegistryClient client = stuck.client()) {
+            boolean caughtUp = Waiting.until(
+                    () -> views.agree(cluster.nodes(), wokenNanos) && held(client) >= owned, CATCH_UP_MAX);
+            Figures figures = new Figures()
+                    .with("what", "it wakes")
+                    .withMillis(caughtUp ? "caughtUpMillis" : "givenUpMillis", System.nanoTime() - wokenNanos)
+                    .with("entriesOwned", owned)
+                    .with("entriesHeld", held(client));
+            Map<String, String> instanceByTag = writes.instanceByTag();
+            int missing = cluster.nodes().stream()
+                    .mapToInt(node -> Completeness.missing(node, instanceByTag, run::tell))
+                    .sum();
+            return Finding.of(
+                    name(),
+                    figures.with("tags", instanceByTag.size()).with("tagsMissingAfterwards", missing),
+                    "it is a member again and holds as much as it owns; all is found through every node",
+                    caughtUp && missing == 0);
+        }
+    }
+
+    /** How many of the entries are a node's where all are members. */
+    private static long owned(ProcessCluster cluster, ProcessNode owner, List<String> entries) {
+        List<RingMember> members = cluster.nodes().stream()
+                .map(node -> new RingMember(node.id(), Optional.empty(), RingMember.WEIGHT_USUAL))
+                .toList();
+        Placement placement = new Placement(Ring.of(members), REPLICAS);
+        return entries.stream()
+                .filter(entry -> placement.owners(entry).contains(owner.id()))
+                .count();
+    }
+
+    /** The entries that a node holds; none where it doesn't say. */
+    private static long held(RegistryClient client) {
+        try {
+            return client.status().tags();
+        } catch (RegistryException e) {
+            return 0;
+        }
+    }
+}
