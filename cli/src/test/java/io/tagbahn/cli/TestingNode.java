@@ -57,6 +57,10 @@ final class TestingNode implements AutoCloseable {
         return node.advertised().port();
     }
 
+    int httpPort() {
+        return node.httpAddress().orElseThrow().getPort();
+    }
+
     String id() {
         return node.id();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +17,7 @@ import io.tagbahn.model.Unauthorized;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TokenTest {
 
     private static final String CONCEPT = "http://example.org/obras#Obra";
+    private static final String LIVE = "HTTP/1.1 200";
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
@@ -226,12 +229,15 @@ class TokenTest {
             try (RegistryClient client = RegistryClient.connect(config.withTls(trust))) {
                 assertThat(client.status().ready()).isTrue();
                 assertThat(seen(node)).isEqualTo("CN=first");
+                assertThat(seenOverHttps(node)).isEqualTo("CN=first");
+                assertThat(plainHttpAnswer(node)).doesNotContain("HTTP/");
                 Files.writeString(certificates.certificate(), "no certificate");
                 await().during(Duration.ofSeconds(2))
                         .atMost(SOON)
                         .until(() -> seen(node).equals("CN=first"));
                 certificates.issue("second", "ip:127.0.0.1");
                 await().atMost(SOON).until(() -> seen(node).equals("CN=second"));
+                await().atMost(SOON).until(() -> seenOverHttps(node).equals("CN=second"));
                 assertThat(client.status().ready()).isTrue();
             }
             try (RegistryClient client = RegistryClient.connect(config.withTls(TlsConfig.defaults()))) {
@@ -255,16 +261,46 @@ class TokenTest {
 
     /** Whose certificate a node shows to who believes everything. */
     private static String seen(TestingNode node) throws IOException, GeneralSecurityException {
+        try (SSLSocket socket = believing(node.port())) {
+            socket.startHandshake();
+            return subject(socket);
+        }
+    }
+
+    /** The same at its port for HTTP, where it has to say that it lives. */
+    private static String seenOverHttps(TestingNode node) throws IOException, GeneralSecurityException {
+        try (SSLSocket socket = believing(node.httpPort())) {
+            assertThat(liveness(socket)).isEqualTo(LIVE);
+            return subject(socket);
+        }
+    }
+
+    private static String plainHttpAnswer(TestingNode node) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
+            return liveness(socket);
+        } catch (SocketException e) {
+            assertThat(e).hasMessageContaining("reset"); // as good as a close
+            return "";
+        }
+    }
+
+    /** The beginning of the answer to the question whether a node lives. */
+    private static String liveness(Socket socket) throws IOException {
+        socket.setSoTimeout(Math.toIntExact(SOON.toMillis()));
+        socket.getOutputStream().write("GET /health/live HTTP/1.1\r\nhost: localhost\r\n\r\n".getBytes(ISO_8859_1));
+        return new String(socket.getInputStream().readNBytes(LIVE.length()), ISO_8859_1);
+    }
+
+    private static SSLSocket believing(int port) throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new Believing()}, new SecureRandom());
-        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), node.port());
-                SSLSocket socket =
-                        (SSLSocket) context.getSocketFactory().createSocket(plain, "127.0.0.1", node.port(), true)) {
-            socket.startHandshake();
-            return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
-                    .getSubjectX500Principal()
-                    .getName();
-        }
+        return (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private static String subject(SSLSocket socket) throws IOException {
+        return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
+                .getSubjectX500Principal()
+                .getName();
     }
 
     private static final class Believing implements X509TrustManager {

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two hundred services in five processes that are told to end while they are being called. */
+/** FF-15: two hundred services in five processes that are told to end while they are being called. */
 class ServiceShutdownIT {
 
     private static final int NODES = 3;
@@ -39,6 +40,11 @@ class ServiceShutdownIT {
     private static final Duration DRAIN = Duration.ofSeconds(1);
     /** A process on its own needs less than five seconds besides; one of a machine that is busy may need more. */
     private static final Duration END_MAX = DRAIN.plus(TestNodes.PATIENCE);
+    /** Whether the machine does nothing else, so that times can be held to what is promised. */
+    private static final boolean STRICT = Boolean.getBoolean("timing.strict");
+
+    private static final Duration STRICT_GONE_MAX = Duration.ofSeconds(1);
+    private static final Duration STRICT_END_MAX = DRAIN.plusSeconds(5);
 
     @TempDir
     private Path folder;
@@ -134,6 +140,12 @@ class ServiceShutdownIT {
                 + ", calls: " + callers.calls + ", lookups rejected: " + callers.rejections);
         assertThat(callers.errors).isEmpty();
         assertThat(callers.calls.get()).isPositive();
+        if (STRICT) {
+            assertThat(Collections.max(goneMillis)).as("ms until gone").isLessThanOrEqualTo(STRICT_GONE_MAX.toMillis());
+            assertThat(Collections.max(endedMillis))
+                    .as("ms until ended")
+                    .isLessThanOrEqualTo(STRICT_END_MAX.toMillis());
+        }
     }
 
     @Test
@@ -145,7 +157,11 @@ class ServiceShutdownIT {
             long leftNanos = END_MAX.toNanos() - (System.nanoTime() - begunNanos);
             assertThat(process.waitFor(leftNanos, TimeUnit.NANOSECONDS)).isTrue();
         }
-        System.out.println("ended after ms: " + (System.nanoTime() - begunNanos) / 1_000_000);
+        long endedMillis = (System.nanoTime() - begunNanos) / 1_000_000;
+        System.out.println("ended after ms: " + endedMillis);
+        if (STRICT) {
+            assertThat(endedMillis).as("ms until ended").isLessThanOrEqualTo(STRICT_END_MAX.toMillis());
+        }
     }
 
     /** Call services all the time. */

@@ -122,6 +122,18 @@ class StubbedNodeTest {
     }
 
     @Test
+    void eachAttemptCarriesTheTraceOfTheThreadThatCalled() {
+        String parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        Thread calling = Thread.currentThread();
+        TraceSource trace = () -> Thread.currentThread().equals(calling) ? Optional.of(parent) : Optional.empty();
+        rejection = Optional.of(new NotReady("filling", Optional.of(Duration.ofMillis(5))));
+        try (RegistryClient client = RegistryClient.connect(config().withTrace(trace))) {
+            assertThatThrownBy(client::members).isInstanceOf(NotReady.class);
+        }
+        assertThat(seen).extracting(CallContext::getTraceParent).containsExactly(parent, parent, parent);
+    }
+
+    @Test
     void eachAttemptSaysWhichItIsAndHowMuchTimeIsLeft() {
         rejection = Optional.of(new NotReady("filling", Optional.of(Duration.ofMillis(20))));
         try (RegistryClient client = RegistryClient.connect(config())) {

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -106,7 +107,7 @@ class ClusterFaultsTest {
     private final class Watch implements AutoCloseable {
         private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
         private final AtomicInteger rounds = new AtomicInteger();
-        private final AtomicInteger failures = new AtomicInteger();
+        private final Set<InetSocketAddress> stopped = ConcurrentHashMap.newKeySet();
         private final Map<String, InetSocketAddress> watched = new ConcurrentHashMap<>();
         private final Thread thread = new Thread(this::look, "watch");
         private volatile boolean over;
@@ -118,6 +119,11 @@ class ClusterFaultsTest {
 
         void begin(String node) {
             watched.put(node, cluster.node(node).address());
+        }
+
+        /** From now on calls to it may fail, until it is gone; no other call may. */
+        void expectStop(String node) {
+            stopped.add(cluster.node(node).address());
         }
 
         private void look() {
@@ -142,9 +148,11 @@ class ClusterFaultsTest {
             } catch (NoPeersAvailable e) {
                 wrong.add(node + " has nothing of " + instance);
             } catch (RegistryException e) {
-                failures.incrementAndGet();
-                if (!(e instanceof NotReady)) {
-                    watched.remove(node, address); // it was stopped
+
+                if (!stopped.contains(address)) {
+                    wrong.add(node + " fails: " + e);
+                } else if (!(e instanceof NotReady)) {
+                    watched.remove(node, address);
                 }
             }
         }
@@ -191,12 +199,14 @@ class ClusterFaultsTest {
         registerAll();
         try (Watch watch = new Watch()) {
             watch.goOn();
+            watch.expectStop("b");
             cluster.silence("b");
             watch.goOn();
             cluster.forget("b");
             watch.goOn();
             cluster.start("b");
             watch.begin("b");
+            watch.expectStop("a");
             cluster.leave("a");
             watch.goOn();
             cluster.start("a");
@@ -206,8 +216,6 @@ class ClusterFaultsTest {
             watch.goOn();
             watch.end();
             assertThat(watch.wrong).isEmpty();
-            // A node that is stopped under its caller says so once, and is gone the next time; no other call fails.
-            assertThat(watch.failures.get()).isLessThanOrEqualTo(2 * 2);
         }
     }
 
@@ -220,11 +228,11 @@ class ClusterFaultsTest {
             cluster.start("d");
             watch.begin("d");
             watch.goOn();
+            watch.expectStop("a");
             cluster.leave("a");
             watch.goOn();
             watch.end();
             assertThat(watch.wrong).isEmpty();
-            assertThat(watch.failures.get()).isLessThanOrEqualTo(2);
         }
     }
 
@@ -253,7 +261,7 @@ class ClusterFaultsTest {
 
     /**
      * FF-07: a member that takes connections and never answers is not waited for once it is noticed, and what is kept
-     * for it is bounded.
+     * for it is bounded: one change of each instance, however many are made.
      */
     @Test
     void memberThatNeverAnswersIsNotWaitedFor() throws IOException {
@@ -271,6 +279,17 @@ class ClusterFaultsTest {
                         return System.nanoTime() - begunNanos
                                 < Duration.ofSeconds(2).toNanos();
                     }));
+            for (String node : cluster.ids()) {
+                for (int i = 0; i < 3 * INSTANCES; i++) {
+                    register(cluster.at(node), i % INSTANCES);
+                }
+                // What is kept for a healthy node that was slow once goes away; what is kept for this one stays.
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(
+                                        cluster.node(node).cluster().figures().hintsWaiting())
+                                .as("kept by " + node)
+                                .isBetween(1, INSTANCES));
+            }
             assertAllFoundEverywhere();
         }
     }

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HttpHostileTest {
 
     private static final String HOST = "host: localhost\r\n";
+    private static final int FUZZ_REQUESTS = Integer.getInteger("fuzz.requests", 400);
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3}) ");
 
     @TempDir
@@ -302,7 +303,7 @@ final class HttpHostileTest {
                     + "content-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n5\r\n{\"a\":\r\n2\r\n1}\r\n0\r\n\r\n",
             "GET /v1/watch?tag=a&token=b HTTP/1.1\r\n" + HOST + "accept: text/event-stream\r\n\r\n"
         };
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < FUZZ_REQUESTS; i++) {
             byte[] bytes = valid[random.nextInt(valid.length)].getBytes(ISO_8859_1);
             for (int k = random.nextInt(6); k > 0; k--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);

@@ -159,9 +159,9 @@ final class HttpStreamsTest {
         }
     }
 
-    // FF-35 of the field faults, in small: many readers of what changes all the time, and health all the while.
+    // FF-35 of the field faults, in small: many readers of what changes all the time, health and metrics meanwhile.
     @Test
-    void manyReadersHearOfChangesAndHealthAnswersMeanwhileWithoutAThreadEach() throws IOException {
+    void manyReadersHearOfChangesAndHealthAndMetricsAnswerMeanwhileWithoutAThreadEach() throws IOException {
         register("i0", "s0");
         int threads = Thread.activeCount();
         List<Reader> readers = new ArrayList<>();
@@ -176,6 +176,11 @@ final class HttpStreamsTest {
                 register("i" + i, "s" + i % 20);
                 long beganNanos = System.nanoTime();
                 assertThat(web.get("/health/live").status()).isEqualTo(200);
+                if (i % 5 == 0) {
+                    TestingWeb.Answer metrics = web.get("/metrics");
+                    assertThat(metrics.status()).isEqualTo(200);
+                    assertThat(metrics.response().body()).contains("tagbahn_http_streams");
+                }
                 slowestNanos = Math.max(slowestNanos, System.nanoTime() - beganNanos);
             }
             assertThat(slowestNanos).isLessThan(5_000_000_000L);

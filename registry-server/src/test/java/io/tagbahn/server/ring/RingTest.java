@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RingTest {
@@ -61,16 +62,27 @@ class RingTest {
     /** FF-28: two nodes own points of equal hash. */
     @Test
     void pointsThatCoincideAreOrderedByIdAndOutliveEachOther() {
-        // Two names whose points coincide can't be found in any useful time: the points are made by hand.
-        Ring both = Ring.ofPoints(Map.of("a", new long[] {5, 1L << 62}, "b", new long[] {5, -3}));
-        Ring other = Ring.ofPoints(Map.of("b", new long[] {5, -3}, "a", new long[] {5, 1L << 62}));
+        // The end of the second name is worked out backwards from the hash of the first: all their points coincide.
+        RingMember first = new RingMember("node-one", Optional.empty(), RingMember.WEIGHT_USUAL);
+        RingMember second = new RingMember("o064\u7107\u5a75\u625e\u5880", Optional.empty(), RingMember.WEIGHT_USUAL);
+        Ring others = Ring.of(members(3));
+        Ring oneWay = others.with(first).with(second);
+        Ring otherWay = others.with(second).with(first);
 
-        assertThat(both.memberAt(both.holder(both.firstPoint(0))).id()).isEqualTo("a");
-        assertThat(other.memberAt(other.holder(other.firstPoint(0))).id()).isEqualTo("a");
-        Ring without = both.without("a");
-        assertThat(without.pointCount()).isEqualTo(2);
-        assertThat(without.memberAt(without.holder(without.firstPoint(0))).id()).isEqualTo("b");
-        assertThat(both.without("b").pointCount()).isEqualTo(2);
+        assertThat(owners(otherWay)).isEqualTo(owners(oneWay));
+        for (Ring both : List.of(oneWay, otherWay)) {
+            assertThat(both.share(first.id())).isPositive();
+            assertThat(both.share(second.id()))
+                    .as("behind the first at every point")
+                    .isZero();
+            assertThat(owners(both.without(first.id()))).isEqualTo(owners(others.with(second)));
+            assertThat(owners(both.without(second.id()))).isEqualTo(owners(others.with(first)));
+        }
+    }
+
+    private static List<List<String>> owners(Ring ring) {
+        Placement placement = new Placement(ring, 3);
+        return IntStream.range(0, KEYS).mapToObj(i -> placement.owners(key(i))).toList();
     }
 
     @Test
