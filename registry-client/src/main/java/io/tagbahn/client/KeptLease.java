@@ -34,6 +34,12 @@ final class KeptLease {
     long generationSent;
     /** When the call was sent by which the lease was last renewed. */
     long renewedAtNanos;
+
+/** When its last call was sent, whatever became of that. */
+long askedAtNanos;
+
+/** Between its last two calls: for so long the registry may have been without it, unnoticed. */
+long unaskedNanos;
     /** At most one registering call is on its way, so that what follows it can be the newest. */
     boolean inFlight;
     /** Failures in a row. */
@@ -51,7 +57,9 @@ final class KeptLease {
         this.wanted = wanted;
     }
 
-    void cancelRetry() {
+    void asked(long nowNanos) { unaskedNanos = nowNanos - askedAtNanos; askedAtNanos = nowNanos; }
+
+void cancelRetry() {
         retry.ifPresent(Timer.Scheduled::cancel);
         retry = Optional.empty();
     }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static io.tagbahn.client.SimulatedClient.failure;
 import static io.tagbahn.client.SimulatedClient.instance;
 import static io.tagbahn.client.SimulatedClient.tags;
@@ -171,8 +175,9 @@ class LeaseKeeperTest {
         assertThat(client.registry.tags(BOOKS.id())).containsExactly("urn:b");
     }
 
-    @Test
-    void registryThatCameBackEmptyGetsEverythingWithinThreeHeartbeats() {
+    @ParameterizedTest
+@ValueSource(ints = {0, 3, 7, 20})
+void registryThatCameBackEmptyGetsEverythingWithinAHeartbeatAndTwoSeconds(int goneSeconds) {
         Map<Integer, SimulatedClient> clients = new HashMap<>();
         InMemoryRegistry registry = client.registry;
         for (int i = 0; i < 100; i++) {
@@ -182,12 +187,10 @@ class LeaseKeeperTest {
             clients.put(i, one);
         }
         client.timer.run(HEARTBEAT.multipliedBy(3));
-        clients.values().forEach(one -> one.nodes.get(0).down = true);
-        client.timer.run(HEARTBEAT.multipliedBy(2));
+        clients.values().forEach(one -> one.nodes.get(0).down = true); client.timer.run(Duration.ofSeconds(goneSeconds));
         registry.restartEmpty();
         registry.registeredAt.clear();
-        clients.values().forEach(one -> one.nodes.get(0).down = false);
-        client.timer.run(HEARTBEAT.multipliedBy(3));
+        clients.values().forEach(one -> one.nodes.get(0).down = false); client.timer.run(HEARTBEAT.plusSeconds(2));
         assertThat(registry.entries).hasSize(100);
         assertThat(perSecond(registry.registeredAt).values())
                 .allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(30));
