@@ -23,6 +23,9 @@ final class StuckScenario implements Scenario {
     private static final int REPLICAS = 3;
     private static final int PER_SECOND = 500;
     private static final int RISE_PERCENT_MAX = 20;
+    /** A node's usual collector: a p99 would be that of the serial one's pauses, which other scenarios take for its size. */
+    private static final List<String> JVM = List.of("-Xms192m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
+
     private static final Duration WARM = Duration.ofSeconds(30);
     private static final Duration MEASURED = Duration.ofSeconds(15);
     /** For the others to give it up, and to share out what it owned. */
@@ -44,7 +47,9 @@ final class StuckScenario implements Scenario {
     @Override
     public List<Finding> run(ChaosRun run) {
         int size = run.nodesOr(NODES);
-        try (ProcessCluster cluster = run.cluster(name(), size, REPLICAS);
+        NodeStarter starter = order ->
+                run.starter().start(new NodeOrder(order.id(), order.folder(), order.within(), JVM, order.options()));
+        try (ProcessCluster cluster = run.cluster(starter, name(), size, REPLICAS);
                 SteadyWrites writes = new SteadyWrites(cluster.nodes().subList(0, size - 1), PER_SECOND)) {
             ProcessNode stuck = cluster.node(size - 1);
             Finding frozen = freeze(run, cluster, stuck, writes);
