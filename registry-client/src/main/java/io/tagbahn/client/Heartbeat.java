@@ -84,7 +84,8 @@ final class Heartbeat {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
                         grant.instanceId(), lease.accepted.orElseThrow().generation()));
-                lease.asked(now); interval = min(interval, interval(grant));
+                lease.asked(now);
+                interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
                     keeper.lost(lease);
                 }

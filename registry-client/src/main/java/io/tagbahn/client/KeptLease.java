@@ -35,11 +35,11 @@ final class KeptLease {
     /** When the call was sent by which the lease was last renewed. */
     long renewedAtNanos;
 
-/** When its last call was sent, whatever became of that. */
-long askedAtNanos;
+    /** When its last call was sent, whatever became of that. */
+    long askedAtNanos;
 
-/** Between its last two calls: for so long the registry may have been without it, unnoticed. */
-long unaskedNanos;
+    /** Between its last two calls: for so long the registry may have been without it, unnoticed. */
+    long unaskedNanos;
     /** At most one registering call is on its way, so that what follows it can be the newest. */
     boolean inFlight;
     /** Failures in a row. */
@@ -57,9 +57,12 @@ long unaskedNanos;
         this.wanted = wanted;
     }
 
-    void asked(long nowNanos) { unaskedNanos = nowNanos - askedAtNanos; askedAtNanos = nowNanos; }
+    void asked(long nowNanos) {
+        unaskedNanos = nowNanos - askedAtNanos;
+        askedAtNanos = nowNanos;
+    }
 
-void cancelRetry() {
+    void cancelRetry() {
         retry.ifPresent(Timer.Scheduled::cancel);
         retry = Optional.empty();
     }

@@ -52,11 +52,11 @@ final class LeaseKeeper {
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
     /** Over which lost leases are registered again: at least, and for each one that the client keeps. */
-private static final Duration SPREAD_MIN = Duration.ofSeconds(1);
+    private static final Duration SPREAD_MIN = Duration.ofSeconds(1);
 
-private static final Duration SPREAD_PER_LEASE = Duration.ofMillis(50);
+    private static final Duration SPREAD_PER_LEASE = Duration.ofMillis(50);
 
-private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
+    private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
     private final RegisteringCalls calls;
     private final Heartbeat heartbeat;
@@ -264,7 +264,8 @@ private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
         RegistrationState before = lease.state;
         lease.accepted = Optional.of(sent);
         lease.grant = Optional.of(grant);
-        lease.known = true; lease.askedAtNanos = sentAtNanos;
+        lease.known = true;
+        lease.askedAtNanos = sentAtNanos;
         lease.renewedAtNanos = sentAtNanos;
         lease.failures = 0;
         lease.raises = 0;
@@ -431,15 +432,19 @@ private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
         lease.known = false;
         lost(lease);
         if (!lease.inFlight && lease.retry.isEmpty()) {
-            retryAfter(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble()))); } }
+            retryAfter(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble())));
+        }
+    }
 
-/** The wait for a heartbeat has spread clients already, and is taken off; not so the leases of one client. */
-private double spreadNanos(KeptLease lease) {
-long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
-long leftNanos = Math.max(0, intervalNanos - lease.unaskedNanos) + SPREAD_MIN.toNanos();
-return Math.min(intervalNanos * config.lease().reregisterSpread(), (double) Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos())); }
+    /** The wait for a heartbeat has spread clients already, and is taken off; not so the leases of one client. */
+    private double spreadNanos(KeptLease lease) {
+        long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
+        long leftNanos = Math.max(0, intervalNanos - lease.unaskedNanos) + SPREAD_MIN.toNanos();
+        return Math.min(intervalNanos * config.lease().reregisterSpread(), (double)
+                Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos()));
+    }
 
-/** The registry knows a newer registration than that of this lease, unless that one is our own. */
+    /** The registry knows a newer registration than that of this lease, unless that one is our own. */
     void superseded(LeaseRef ref) {
         KeptLease lease = meant(ref);
         if (lease != null && ref.generation() == lease.generationSent) {

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import org.junit.jupiter.params.provider.ValueSource;
-
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static io.tagbahn.client.SimulatedClient.failure;
 import static io.tagbahn.client.SimulatedClient.instance;
 import static io.tagbahn.client.SimulatedClient.tags;
@@ -33,6 +29,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseKeeperTest {
 
@@ -176,8 +174,8 @@ class LeaseKeeperTest {
     }
 
     @ParameterizedTest
-@ValueSource(ints = {0, 3, 7, 20})
-void registryThatCameBackEmptyGetsEverythingWithinAHeartbeatAndTwoSeconds(int goneSeconds) {
+    @ValueSource(ints = {0, 3, 7, 20})
+    void registryThatCameBackEmptyGetsEverythingWithinAHeartbeatAndTwoSeconds(int goneSeconds) {
         Map<Integer, SimulatedClient> clients = new HashMap<>();
         InMemoryRegistry registry = client.registry;
         for (int i = 0; i < 100; i++) {
@@ -187,10 +185,12 @@ void registryThatCameBackEmptyGetsEverythingWithinAHeartbeatAndTwoSeconds(int go
             clients.put(i, one);
         }
         client.timer.run(HEARTBEAT.multipliedBy(3));
-        clients.values().forEach(one -> one.nodes.get(0).down = true); client.timer.run(Duration.ofSeconds(goneSeconds));
+        clients.values().forEach(one -> one.nodes.get(0).down = true);
+        client.timer.run(Duration.ofSeconds(goneSeconds));
         registry.restartEmpty();
         registry.registeredAt.clear();
-        clients.values().forEach(one -> one.nodes.get(0).down = false); client.timer.run(HEARTBEAT.plusSeconds(2));
+        clients.values().forEach(one -> one.nodes.get(0).down = false);
+        client.timer.run(HEARTBEAT.plusSeconds(2));
         assertThat(registry.entries).hasSize(100);
         assertThat(perSecond(registry.registeredAt).values())
                 .allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(30));
