@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * The program of a node in a process of its own that tells more of itself than nodes tell anybody: says {@code ready
  * HOST:PORT}, answers each line that it reads, and ends with its input.
  */
-final class ClusteredNode {
+public final class ClusteredNode {
 
     /** Asks for the bytes of heap that are in use after a collection. */
     static final String HEAP = "heap";
@@ -27,7 +27,7 @@ final class ClusteredNode {
     static final String COUNTERS = "counters";
 
     /** Asks for the port of HTTP at the loopback; 0 where it is off. */
-    static final String HTTP = "http";
+    public static final String HTTP = "http";
 
     private ClusteredNode() {}
 

@@ -72,7 +72,7 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /** @param log where what it says of errors goes, and what it logs */
-    static JavaProcess start(
+    public static JavaProcess start(
             List<String> jvmArguments, Class<?> main, List<String> arguments, ProcessBuilder.Redirect log)
             throws IOException {
         List<String> command = new ArrayList<>();

@@ -15,7 +15,7 @@ import java.util.OptionalDouble;
  * The lookups of {@link LoadBench} for other measurements: one tag of a thousand a call, over 16 connections, made by a
  * process that does nothing else. Each load goes to the node, or else to its echo.
  */
-public final class Lookups implements AutoCloseable {
+final class Lookups implements AutoCloseable {
     private static final int CONNECTIONS = 16;
     private static final int IN_FLIGHT = 16;
     private static final int TAGS = 1_000;
@@ -27,7 +27,7 @@ public final class Lookups implements AutoCloseable {
     }
 
     /** Registers the tags through a client of the node, and starts the process. */
-    public static Lookups start(HostPort node, RpcClient client, EchoProcess echo) throws IOException {
+    static Lookups start(HostPort node, RpcClient client, EchoProcess echo) throws IOException {
         Catalogue catalogue = new Catalogue(TAGS, 1);
         catalogue.register(client);
         HostPort ofEcho = HostPort.parse("127.0.0.1:" + echo.address().getPort());
@@ -41,7 +41,7 @@ public final class Lookups implements AutoCloseable {
      *
      * @param perSecond absent for as many as are answered, 16 in flight on each connection
      */
-    public LoopOutcome run(boolean onEcho, Duration length, OptionalDouble perSecond) throws IOException {
+    LoopOutcome run(boolean onEcho, Duration length, OptionalDouble perSecond) throws IOException {
         process.begin(
                 perSecond.isPresent()
                         ? new Stage.AtRate(onEcho, length, perSecond.getAsDouble())

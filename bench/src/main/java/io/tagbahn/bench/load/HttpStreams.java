@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.bench;
+package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.load.Lookups;
+import io.tagbahn.bench.ClusteredNode;
+import io.tagbahn.bench.EchoProcess;
+import io.tagbahn.bench.JavaProcess;
+import io.tagbahn.bench.LoopOutcome;
+import io.tagbahn.bench.OpenLoop;
+import io.tagbahn.bench.WireCall;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.bench;
+package io.tagbahn.bench.load;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
