@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import java.util.Map;
+
+import java.util.HashMap;
+
 import io.netty.channel.Channel;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayDeque;
@@ -23,7 +27,7 @@ final class AnswerQueue {
     private final AnswerBatch batch;
     private final Supplier<WireForm> form;
     /** The first call of each sequence id. */
-    private final IntObjectHashMap<CallInFlight> inFlight = new IntObjectHashMap<>(4);
+    private final Map<Integer, CallInFlight> inFlight = new HashMap<>();
     /** What is answered and not written yet; it goes out in this order, and before everything else. */
     private final Queue<CallInFlight> held = new ArrayDeque<>();
 

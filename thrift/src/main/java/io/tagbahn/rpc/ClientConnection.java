@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import java.util.Map;
+
+import java.util.HashMap;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -63,7 +67,10 @@ final class ClientConnection {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private final WaitingCalls waiting = new WaitingCalls();
-    private final IntObjectHashMap<PendingCall<?>> inFlight = new IntObjectHashMap<>();
+    
+/** Not Netty's map of ints: with keys that follow one another, each removal there walks all that are left. */
+private final Map<Integer, PendingCall<?>> inFlight = new HashMap<>();
+
     private @Nullable Channel channel;
     private boolean connecting;
     private boolean backingOff;

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import java.util.concurrent.Executor;
+
+import java.util.concurrent.ThreadFactory;
+
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+
+import io.netty.channel.SingleThreadIoEventLoop;
+
+import io.netty.channel.IoEventLoop;
+
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -44,7 +54,7 @@ public final class RpcLoops implements AutoCloseable {
     private RpcLoops(String name, int threads, LongSupplier nanoTicker) {
         this.nanoTicker = nanoTicker;
         IoHandlerFactory nio = NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), loop -> {
+        this.group = new Group(threads, new DefaultThreadFactory(name, true), loop -> {
             LoopTimes timesOfLoop = new LoopTimes(nanoTicker);
             times.put(loop, timesOfLoop);
             return new TimedIo(nio.newHandler(loop), timesOfLoop);
@@ -110,4 +120,17 @@ public final class RpcLoops implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+
+/** Loops that poll between their tasks. Netty's own leave sockets unread for a second while tasks keep coming. */
+private static final class Group extends MultiThreadIoEventLoopGroup {
+private static final long TASKS_MILLIS_MAX = 1;
+
+Group(int threads, ThreadFactory factory, IoHandlerFactory io) { super(threads, factory, io); }
+
+@Override
+protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
+return new SingleThreadIoEventLoop(this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+}
+}
 }

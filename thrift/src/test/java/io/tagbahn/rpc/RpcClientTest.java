@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import java.util.concurrent.Executor;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -313,4 +317,21 @@ class RpcClientTest {
             assertThat(node.server.stats().connectionsAccepted()).isEqualTo(3);
         }
     }
+
+@Test
+void loopsThatAreNeverOutOfTasksStillReadTheirSockets() {
+AtomicBoolean over = new AtomicBoolean();
+try (RpcServer server = server(0); RpcClient client = client(server.address(), CONFIG)) {
+loops.group().forEach(loop -> keepBusy(loop, over));
+CompletableFuture<String> last = owners(client, "x", LONG);
+for (int i = 0; i < 50; i++) { // a second each where tasks go first
+last = last.thenCompose(answer -> owners(client, "x", LONG));
+}
+assertThat(last).succeedsWithin(LONG);
+} finally { over.set(true); }
+}
+
+private static void keepBusy(Executor loop, AtomicBoolean over) {
+if (!over.get()) { loop.execute(() -> keepBusy(loop, over)); }
+}
 }
