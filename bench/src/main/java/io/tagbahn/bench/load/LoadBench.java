@@ -129,10 +129,10 @@ public final class LoadBench implements AutoCloseable {
     private List<LoadRow> measure(Mix mix, List<LoadProcess> processes) throws IOException {
         progress.accept(mix + ": warming up");
         if (!plan.warmUp().isZero()) {
-            run(new Stage.InFlight(false, plan.warmUp(), plan.inFlight()), processes);
-            run(new Stage.InFlight(true, plan.warmUp(), plan.inFlight()), processes);
-        }
-        List<LoadRow> rows = new ArrayList<>();
+            warmUp(false, processes);
+warmUp(true, processes);
+}
+List<LoadRow> rows = new ArrayList<>();
         if (plan.rates().isEmpty()) {
             rows.add(row(mix, processes, new Stage.InFlight(false, plan.length(), plan.inFlight())));
         }
@@ -151,7 +151,15 @@ public final class LoadBench implements AutoCloseable {
         return rows;
     }
 
-    private void markKnee(List<LoadRow> rows, int from) {
+    private void warmUp(boolean onEcho, List<LoadProcess> processes) throws IOException {
+double capacity = run(new Stage.InFlight(onEcho, plan.warmUp(), plan.inFlight()), processes).callsPerSecond();
+if (capacity > 0 && (plan.sweep() || !plan.rates().isEmpty())) {
+// Calls that come one by one take other paths, which are compiled only once they are taken.
+run(new Stage.AtRate(onEcho, plan.warmUp(), SWEEP[0] * capacity), processes);
+}
+}
+
+private void markKnee(List<LoadRow> rows, int from) {
         int knee = -1;
         for (int i = from; i < rows.size() && isKept(rows.get(i)); i++) {
             knee = i;

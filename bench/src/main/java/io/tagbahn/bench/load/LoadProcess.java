@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
+import java.util.concurrent.TimeUnit;
+
+import java.util.concurrent.Executor;
+
 import io.tagbahn.bench.ClosedLoop;
 import io.tagbahn.bench.JavaProcess;
 import io.tagbahn.bench.LoopOutcome;
@@ -97,7 +101,7 @@ final class LoadProcess implements AutoCloseable {
             System.out.println("ready");
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Stage stage = Stage.of(line);
-                System.out.println(text(run(stage, stage.onEcho() ? echoes : clients, workload)));
+                System.out.println(text(run(stage, stage.onEcho() ? echoes : clients, workload, loops)));
             }
             CompletableFuture.allOf(workload.deregistrations().stream()
                             .map(call -> call.on(clients.get(0)))
@@ -117,12 +121,11 @@ final class LoadProcess implements AutoCloseable {
                 new SplittableRandom(seed));
     }
 
-    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload)
-            throws InterruptedException {
+    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload, RpcLoops loops) throws InterruptedException {
         if (stage instanceof Stage.AtRate open) {
             int[] next = {0};
             Supplier<CompletionStage<?>> call = () -> workload.next().on(clients.get(next[0]++ % clients.size()));
-            return new OpenLoop(open.perSecond(), System::nanoTime, call).run(stage.length());
+            return new OpenLoop(open.perSecond(), System::nanoTime, call).run(stage.length(), afterPoll(loops));
         }
         int inFlight = ((Stage.InFlight) stage).perConnection();
         return new ClosedLoop(
@@ -133,7 +136,11 @@ final class LoadProcess implements AutoCloseable {
                 .run(stage.length());
     }
 
-    private static String text(LoopOutcome outcome) {
+    /** What is scheduled runs once the loop has read what there is; a plain task would go before the answers. */
+@SuppressWarnings("FutureReturnValueIgnored") // the task reports what fails by itself
+private static Executor afterPoll(RpcLoops loops) { return task -> loops.group().schedule(task, 0, TimeUnit.NANOSECONDS); }
+
+private static String text(LoopOutcome outcome) {
         ByteBuffer bytes = ByteBuffer.allocate(outcome.latencyNanos().getNeededByteBufferCapacity());
         int length = outcome.latencyNanos().encodeIntoCompressedByteBuffer(bytes);
         byte[] encoded = new byte[length];
