@@ -31,7 +31,10 @@ class CrowdTest {
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<Desk> desks = new ArrayList<>();
 
-    /** What one node can do: so many calls a second, and a fifth of a second of them at once. */
+    /** The calls of so long a time are taken at once by a node that had nothing to do. */
+private double queueSeconds = 0.2;
+
+/** What one node can do: so many calls a second. */
     private final class Desk {
         private final double perSecond;
         private final Signal signal;
@@ -43,13 +46,13 @@ class CrowdTest {
         Desk(double perSecond, Signal signal) {
             this.perSecond = perSecond;
             this.signal = signal;
-            this.room = perSecond / 5;
+            this.room = perSecond * queueSeconds;
         }
 
         Optional<RegistryException> admit() {
             arrived++;
             long now = timer.getAsLong();
-            room = Math.min(perSecond / 5, room + (now - atNanos) / 1e9 * perSecond);
+            room = Math.min(perSecond * queueSeconds, room + (now - atNanos) / 1e9 * perSecond);
             atNanos = now;
             if (room < 1) {
                 return Optional.of(new Overloaded("busy", signal, Optional.of(Duration.ofMillis(100))));
@@ -147,7 +150,21 @@ class CrowdTest {
                 .isGreaterThan(0.99);
     }
 
-    // ------------------------------------------------------------ outage
+    @ParameterizedTest
+@CsvSource({"1, 2", "1, 10", "4, 5"})
+void aFewBusyClientsThatAreAskedToWaitDoNotLeaveTheRegistryIdle(int count, int times) {
+double sustainable = 1_500;
+RegistryClientConfig config = RegistryClientConfig.defaults();
+queueSeconds = 0.02;
+crowd(count, sustainable, Signal.RETRY_AFTER, config.withKept(config.kept().none()));
+
+Load load = offer(sustainable * times, Duration.ofSeconds(4));
+
+assertThat(load.succeeded / (4 * sustainable)).as("goodput").isGreaterThan(0.95);
+assertThat(load.attempts / (double) load.calls).as("amplification").isLessThanOrEqualTo(1.2);
+}
+
+// ------------------------------------------------------------ outage
 
     private void down(boolean isDown) {
         clients.forEach(client -> client.nodes.forEach(node -> node.down = isDown));

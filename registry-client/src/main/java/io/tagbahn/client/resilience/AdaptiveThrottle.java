@@ -78,7 +78,13 @@ public final class AdaptiveThrottle {
         count(REQUESTS, nanos.getAsLong());
     }
 
-    /** The share of requests that are refused at the moment, 0..1. */
+    /**
+ * Whether enough requests were accepted of late for this to know how many may be sent. Such a caller meets a
+ * rejection every moment of an overload: were it to pause for each, it would leave its share unused.
+ */
+public synchronized boolean knowsItsShare() { return recent.sum(ACCEPTS, nanos.getAsLong()) >= REQUESTS_MIN; }
+
+/** The share of requests that are refused at the moment, 0..1. */
     public synchronized double refusedShare() {
         long now = nanos.getAsLong();
         return whole.sum(REQUESTS, now) < REQUESTS_MIN
