@@ -109,8 +109,8 @@ final class CallGuard {
         this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
         this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), CallConfig.RETRY_WINDOW, nanos);
         this.holds = new Holds(nanos);
-        throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.standard(nanos, random));
-        throttles.put(Criticality.NORMAL, AdaptiveThrottle.standard(nanos, random));
+        throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(nanos, random));
+        throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
     }
 
     <T> CompletableFuture<T> read(NodeCall<T> call) {

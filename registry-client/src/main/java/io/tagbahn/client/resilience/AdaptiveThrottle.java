@@ -56,7 +56,13 @@ public final class AdaptiveThrottle {
         return new AdaptiveThrottle(2, Duration.ofMinutes(2), Duration.ofSeconds(1), nanos, random);
     }
 
-    /** Whether a request may be sent; one that may not is counted by this, one that may by its outcome. */
+    /**
+ * One and a half times what is accepted, for a server whose answers cost so little that its rejections count. With
+ * half a second for the recent part it ends as soon as the {@linkplain #standard standard} one.
+ */
+public static AdaptiveThrottle tight(LongSupplier nanos, RandomGenerator random) { return new AdaptiveThrottle(1.5, Duration.ofMinutes(2), Duration.ofMillis(500), nanos, random); }
+
+/** Whether a request may be sent; one that may not is counted by this, one that may by its outcome. */
     public synchronized boolean admits() {
         double refused = refusedShare();
         if (refused <= 0 || random.nextDouble() >= refused) {

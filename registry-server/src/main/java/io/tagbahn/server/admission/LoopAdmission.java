@@ -33,7 +33,9 @@ public final class LoopAdmission {
     /** Of the thread's time; one that has more to itself is not overloaded, however long some calls wait. */
     private static final double BUSY_SHARE = 0.9;
 
-    private static final double TRIM_MIN = 0.5;
+    /** Far behind, a thread refuses nearly all: callers go on sending all they have until the refusals reach them. */
+private static final double TRIM_MIN = 0.2;
+
     private static final double TRIM_MAX = 1.3;
     private static final double TRIM_GAIN = 0.5;
 
