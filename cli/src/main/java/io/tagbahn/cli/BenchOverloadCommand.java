@@ -98,7 +98,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "How often each load is offered where all keep to the contract. Default: 5.")
+            description = "How often each load is offered where all keep to the contract. Default: 3.")
     private @Nullable Integer rounds;
 
     BenchOverloadCommand(Environment environment) {

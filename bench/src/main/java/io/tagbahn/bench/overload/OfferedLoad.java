@@ -20,7 +20,9 @@ record OfferedLoad(
         return new OfferedLoad(length, perSecond, 0, after, afterPerSecond, manners);
     }
 
-    boolean isClosed() {
+    OfferedLoad closedForAsLong(int calls) { return new OfferedLoad(length, 0, calls, after, 0, Manners.QUIET); }
+
+boolean isClosed() {
         return inFlight > 0;
     }
 

@@ -50,8 +50,9 @@ final class OfferingProcess implements AutoCloseable {
         return process.pid();
     }
 
-    Offered offer(OfferedLoad load) throws IOException {
-        process.say(load.line());
+    void begin(OfferedLoad load) throws IOException { process.say(load.line()); }
+
+Offered end() throws IOException {
         return Offered.of(process.answer("done"));
     }
 

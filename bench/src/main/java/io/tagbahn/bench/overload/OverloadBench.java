@@ -30,15 +30,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A cluster that is offered up to many times what it can answer, with the contract and without it. */
+/**
+ * A cluster that is offered up to many times what it can answer, with the contract and without it.
+ *
+ * <p>What a virtual machine gets done changes by half from second to second, and goodput is to be told within a few
+ * percent. So a twin of the cluster answers a closed loop on the same processor all the while, and tells what could
+ * have been answered in those very seconds. Time that the cluster leaves unused goes to the twin, and counts against
+ * it twice.
+ */
 public final class OverloadBench {
 
     private static final int IN_FLIGHT = 16;
-    private static final int AT_ONCE = 16;
+    
     private static final double AFTER = 0.5;
-    /** Questions that are asked in turn where some tags are asked for more than others; odd, for all connections get all. */
-    private static final int ASKED_IN_TURN = 501;
-    /** A slot in which as many were answered counts as normal. */
+    /** From so many times as much on, nodes never have time to spare. */
+private static final double SATURATED = 2;
+
+/** A slot in which as many were answered counts as normal. */
     private static final double NORMAL_SHARE = 0.99;
 
     private final OverloadPlan plan;
@@ -47,11 +55,30 @@ public final class OverloadBench {
     private final Consumer<String> progress;
     private final boolean pinned;
     private final List<OverloadRow> rows = new ArrayList<>();
-    private final List<double[]> costs = new ArrayList<>();
-    private double sustained;
-    private double answerMicros;
+    private Level level = new Level(0, 1);
+private double answerMicros;
+private double answersLost;
+private long refusals;
 
-    private OverloadBench(OverloadPlan plan, Path folder, long generation, Consumer<String> progress) {
+/**
+ * What closed loops on both clusters came to.
+ *
+ * @param perSecond answers of the one that is measured
+ * @param parity those for each of the twin's: two JVMs differ by up to a tenth, and stay that way
+ */
+private record Level(double perSecond, double parity) {}
+
+private record Both(Offered measured, Offered twin) {}
+
+private record Twins(Rig measured, Rig twin) {
+Both offer(OfferedLoad load, OfferedLoad ofTwin) throws IOException {
+twin.offering().begin(ofTwin);
+measured.offering().begin(load);
+return new Both(measured.offering().end(), twin.offering().end());
+}
+}
+
+private OverloadBench(OverloadPlan plan, Path folder, long generation, Consumer<String> progress) {
         this.plan = plan;
         this.folder = folder;
         this.generation = generation;
@@ -79,123 +106,92 @@ public final class OverloadBench {
     private void measure(boolean enforced, List<Manners> all) throws IOException {
         progress.accept(
                 "starting " + plan.nodes() + " nodes that refuse " + (enforced ? "what is too much" : "nothing"));
-        List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
-        if (pinned) {
-            jvm.add("-XX:ActiveProcessorCount=1");
-        }
-        try (CountingCluster cluster = CountingCluster.start(
-                        plan.nodes(),
-                        plan.replicas(),
-                        jvm,
-                        List.of(
-                                "admission.mode=" + (enforced ? "enforce" : "off"),
-                                "cluster.hot-reads-per-second=" + plan.hotReadsPerSecond()),
-                        folder.resolve(enforced ? "enforce" : "off"));
-                RpcLoops loops = RpcLoops.start("overload", 1, System::nanoTime)) {
-            List<HostPort> addresses =
-                    cluster.nodes().stream().map(RunningNode::address).toList();
-            RpcClient client = RpcClient.create(
-                    loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1));
-            register(client);
-            try (OfferingProcess offering =
-                            OfferingProcess.start(addresses, OverloadPlan.CONNECTIONS, asked(), plan.deadline());
-                    Leases leases = Leases.start(client, plan.leases(), OverloadPlan.LEASE, generation)) {
-                warmUp(offering, enforced);
-                pin(cluster, offering);
-                if (!enforced) {
-                    answerMicros(offering, cluster);
-                }
-                sustained = sustained(offering);
-                progress.accept(Math.round(sustained) + " calls a second can be sustained");
-                for (Manners manners : all) {
-                    Map<Double, List<OverloadRow>> byTimes = new LinkedHashMap<>();
-                    // Those rows are to differ by less than a machine does from second to second.
-                    for (int round = 0; round < (manners == Manners.OBEDIENT ? plan.rounds() : 1); round++) {
-                        for (double times : plan.times()) {
-                            byTimes.computeIfAbsent(times, none -> new ArrayList<>())
-                                    .add(row(enforced, manners, times, cluster, offering, leases));
-                        }
-                    }
-                    byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
-                }
-            }
-        }
-    }
+        try (RpcLoops loops = RpcLoops.start("overload", 1, System::nanoTime);
+Rig measured = Rig.around(cluster(enforced, "measured"), plan, loops, generation);
+Rig twin = Rig.around(cluster(enforced, "twin"), plan, loops, generation);
+Leases leases = Leases.start(measured.client(), plan.leases(), OverloadPlan.LEASE, generation)) {
+Twins twins = new Twins(measured, twin);
+warmUp(twins, enforced);
+if (pinned) { measured.pin(); twin.pin(); }
+Duration before = cpu(measured.cluster());
+level = level(twins);
+answerMicros = cpu(measured.cluster()).minus(before).toNanos() / 1e3 / (level.perSecond() * seconds(levelLength()));
+progress.accept(Math.round(level.perSecond()) + " calls a second can be sustained beside the twin");
+for (Manners manners : all) { rounds(enforced, manners, twins, leases); }
+} finally {
+if (pinned) { Pinning.release(); }
+}
+}
 
-    private void pin(CountingCluster cluster, OfferingProcess offering) {
-        if (pinned) {
-            String others = "1-" + (Runtime.getRuntime().availableProcessors() - 1);
-            cluster.nodes().forEach(node -> {
-                Pinning.hold(node.pid(), "0");
-                // They take half of a processor for a minute whenever the load is of another kind.
-                Pinning.holdCompilers(node.pid(), others);
-            });
-            Pinning.hold(offering.pid(), others);
-            Pinning.hold(ProcessHandle.current().pid(), others);
-            // Otherwise the load would keep heartbeats from being sent, which is not the nodes' doing.
-            Pinning.giveWay(offering.pid());
-        }
-    }
+private CountingCluster cluster(boolean enforced, String name) {
+List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
+if (pinned) { jvm.add("-XX:ActiveProcessorCount=1"); }
+String mode = enforced ? "enforce" : "off";
+List<String> settings = List.of("admission.mode=" + mode, "cluster.hot-reads-per-second=" + plan.hotReadsPerSecond());
+return CountingCluster.start(plan.nodes(), plan.replicas(), jvm, settings, folder.resolve(mode).resolve(name));
+}
 
-    private void warmUp(OfferingProcess offering, boolean enforced) throws IOException {
-        progress.accept("warming up");
-        Offered closed = offering.offer(OfferedLoad.closed(plan.warmUp(), IN_FLIGHT));
-        if (enforced) {
-            // What was compiled for answers alone is compiled anew once there are refusals.
-            double rate = 4.0 * closed.good / (plan.warmUp().toNanos() / 1e9);
-            offering.offer(OfferedLoad.open(plan.warmUp(), rate, Duration.ZERO, 1, Manners.QUIET));
-        }
-    }
+private void warmUp(Twins twins, boolean enforced) throws IOException {
+progress.accept("warming up");
+OfferedLoad closed = OfferedLoad.closed(plan.warmUp(), IN_FLIGHT);
+long good = twins.offer(closed, closed).measured().good;
+if (enforced) {
+// What was compiled for answers alone is compiled anew once there are refusals.
+double rate = 4.0 * Math.max(1, good) / seconds(plan.warmUp());
+OfferedLoad open = OfferedLoad.open(plan.warmUp(), rate, Duration.ZERO, 1, Manners.QUIET);
+twins.offer(open, open);
+}
+}
 
-    private void answerMicros(OfferingProcess offering, CountingCluster cluster) throws IOException {
-        offering.offer(OfferedLoad.closed(plan.warmUp().dividedBy(4), IN_FLIGHT));
-        Duration before = cpu(cluster);
-        Offered closed = offering.offer(OfferedLoad.closed(plan.length(), IN_FLIGHT));
-        answerMicros = cpu(cluster).minus(before).toNanos() / 1e3 / Math.max(1, closed.good);
-    }
+private Level level(Twins twins) throws IOException {
+OfferedLoad closed = OfferedLoad.closed(levelLength(), IN_FLIGHT);
+Both both = twins.offer(closed, closed);
+double good = Math.max(1, both.measured().goodDuring);
+return new Level(good / seconds(levelLength()), good / Math.max(1, both.twin().goodDuring));
+}
 
-    private double sustained(OfferingProcess offering) throws IOException {
-        Duration length = plan.length().dividedBy(4);
-        return offering.offer(OfferedLoad.closed(length, IN_FLIGHT)).good / (length.toNanos() / 1e9);
-    }
+private Duration levelLength() { return plan.length().dividedBy(4); }
 
-    private OverloadRow row(
-            boolean enforced,
-            Manners manners,
-            double times,
-            CountingCluster cluster,
-            OfferingProcess offering,
-            Leases leases)
-            throws IOException {
-        double sustainedBefore = sustained;
-        double rate = times * sustainedBefore;
-        progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times as much");
-        long beats = leases.beats();
-        long beatFailures = leases.failures();
-        int lost = leases.lost();
-        List<Duration> before = cluster.cpu();
-        Offered offered =
-                offering.offer(OfferedLoad.open(plan.length(), rate, plan.after(), AFTER * sustainedBefore, manners));
-        List<Double> nodeMicros = cpuMicros(before, cluster.cpu());
-        double cpuMicros = nodeMicros.stream().mapToDouble(each -> each).sum();
-        if (enforced) {
-            // What a machine gets done changes from minute to minute. Nodes that refuse nothing don't recover to tell
-            // it.
-            sustained = sustained(offering);
-            costs.add(new double[] {offered.good, offered.refused, cpuMicros});
-        }
-        double seconds = plan.length().toNanos() / 1e9;
+private static double seconds(Duration time) { return time.toNanos() / 1e9; }
+
+private void rounds(boolean enforced, Manners manners, Twins twins, Leases leases) throws IOException {
+Map<Double, List<OverloadRow>> byTimes = new LinkedHashMap<>();
+for (int round = 0; round < (manners == Manners.OBEDIENT ? plan.rounds() : 1); round++) {
+for (double times : plan.times()) { byTimes.computeIfAbsent(times, none -> new ArrayList<>()).add(row(enforced, manners, times, twins, leases)); } }
+byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
+}
+
+private OverloadRow row(boolean enforced, Manners manners, double times, Twins twins, Leases leases) throws IOException {
+Level before = level;
+double rate = times * before.perSecond();
+progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times as much");
+long beats = leases.beats();
+long beatFailures = leases.failures();
+int lost = leases.lost();
+List<Duration> cpuBefore = twins.measured().cluster().cpu();
+OfferedLoad load = OfferedLoad.open(plan.length(), rate, plan.after(), AFTER * before.perSecond(), manners);
+Both both = twins.offer(load, load.closedForAsLong(IN_FLIGHT));
+Offered offered = both.measured();
+List<Double> nodeMicros = cpuMicros(cpuBefore, twins.measured().cluster().cpu());
+double cpuMicros = nodeMicros.stream().mapToDouble(each -> each).sum();
+if (enforced) { // nodes that refuse nothing don't recover to tell it
+level = level(twins);
+}
+double possible = both.twin().goodDuring * (before.parity() + level.parity()) / 2;
+if (enforced && times >= SATURATED) {
+answersLost += possible - offered.goodDuring;
+refusals += offered.refused;
+}
+double seconds = seconds(plan.length());
         int slots = (int) (plan.length().toMillis() / Offered.SLOT_MILLIS);
-        long good = IntStream.range(0, slots).mapToLong(offered::goodIn).sum();
-        double all = seconds + plan.after().toNanos() / 1e9;
+        
+        double all = seconds + seconds(plan.after());
         long beaten = leases.beats() - beats;
         return new OverloadRow(
                 enforced,
                 manners,
                 times,
-                (sustainedBefore + sustained) / 2,
-                rate,
-                good / seconds,
+                possible / seconds, rate, offered.goodDuring / seconds,
                 offered.refused / all,
                 offered.timedOut / all,
                 offered.keptBack / all,
@@ -221,25 +217,10 @@ public final class OverloadBench {
                 : OptionalDouble.of((double) (slot - from) * Offered.SLOT_MILLIS);
     }
 
-    /** What a refusal costs, by least squares over all loads: what they took is so much for answers and so much for it. */
-    private double refusalMicros() {
-        double goodGood = 0;
-        double goodRefused = 0;
-        double refusedRefused = 0;
-        double goodCpu = 0;
-        double refusedCpu = 0;
-        for (double[] cost : costs) {
-            goodGood += cost[0] * cost[0];
-            goodRefused += cost[0] * cost[1];
-            refusedRefused += cost[1] * cost[1];
-            goodCpu += cost[0] * cost[2];
-            refusedCpu += cost[1] * cost[2];
-        }
-        double determinant = goodGood * refusedRefused - goodRefused * goodRefused;
-        return determinant == 0 ? 0 : (goodGood * refusedCpu - goodRefused * goodCpu) / determinant;
-    }
+    /** What a refusal costs at most: all answers that saturated nodes fell short by are put down to refusals. */
+private double refusalMicros() { return answerMicros * Math.max(0, answersLost) / Math.max(1, refusals); }
 
-    private static Duration cpu(CountingCluster cluster) {
+private static Duration cpu(CountingCluster cluster) {
         return cluster.cpu().stream().reduce(Duration.ZERO, Duration::plus);
     }
 
@@ -249,50 +230,4 @@ public final class OverloadBench {
                 .toList();
     }
 
-    /** What is asked for, one after the other and then from the beginning: each tag as often as its popularity says. */
-    private List<String> asked() {
-        List<String> tags = tags();
-        if (plan.skew() == 0) {
-            return tags;
-        }
-        double[] parts = IntStream.range(0, tags.size())
-                .mapToDouble(index -> Math.pow(index + 1.0, -plan.skew()))
-                .toArray();
-        double sum = Arrays.stream(parts).sum();
-        List<String> asked = new ArrayList<>();
-        for (int index = 0; index < tags.size(); index++) {
-            long times = Math.max(1, Math.round(ASKED_IN_TURN * parts[index] / sum));
-            for (long time = 0; time < times; time++) {
-                asked.add(tags.get(index));
-            }
-        }
-        Collections.shuffle(asked, new Random(1));
-        return asked;
-    }
-
-    private static List<String> tags() {
-        return IntStream.range(0, OverloadPlan.TAGS)
-                .mapToObj(index -> "http://example.org/load/works#Wanted" + index)
-                .toList();
-    }
-
-    private void register(RpcClient client) {
-        List<Tag> tags = tags().stream().map(Tag::parse).toList();
-        for (int from = 0; from < plan.peersPerTag(); from += AT_ONCE) {
-            CompletableFuture.allOf(IntStream.range(from, Math.min(plan.peersPerTag(), from + AT_ONCE))
-                            .mapToObj(index -> WireCall.register(
-                                            new ServiceName("wanted-" + index),
-                                            HostPort.parse("10.9." + index / 250 + "." + (1 + index % 250) + ":8080"),
-                                            tags,
-                                            RegisterMode.REPLACE,
-                                            generation)
-                                    .on(client))
-                            .toArray(CompletableFuture[]::new))
-                    .join();
-        }
-    }
-
-    private static InetSocketAddress socket(HostPort address) {
-        return InetSocketAddress.createUnresolved(address.host().toString(), address.port());
-    }
 }

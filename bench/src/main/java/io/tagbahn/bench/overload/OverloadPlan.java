@@ -70,8 +70,7 @@ public record OverloadPlan(
                 Duration.ofMillis(500),
                 Duration.ofSeconds(12),
                 Duration.ofSeconds(8),
-                Duration.ofSeconds(3),
-                5);
+                Duration.ofSeconds(3), 3);
     }
 
     /** Enough to see the shapes. */

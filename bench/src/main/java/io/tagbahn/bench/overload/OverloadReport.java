@@ -128,7 +128,7 @@ public final class OverloadReport implements Report {
         Page page = new Page("Overload")
                 .paragraph("Measured on " + machine + ".")
                 .paragraph(
-                        "A closed loop tells before and after each load how many calls a second can be sustained; so many"
+                        "A closed loop tells before each load, and on a twin during it, how many calls a second can be sustained; so many"
                                 + " times that were then offered, whatever became of them. Lines are"
                                 + " named after who keeps to the contract: nobody, the nodes, or nodes and callers. Naive callers"
                                 + " call again at once, three times.");

@@ -17,15 +17,14 @@ public record OverloadResults(double answerMicros, double refusalMicros, boolean
     }
 
     /**
-     * The best goodput under any load where as many keep to the contract, as it would have been when this row was measured:
-     * the machine may have been quicker then, or slower, by what a closed loop got answered.
-     */
+     * The best goodput under any load, a closed loop among them, where as many keep to the contract, as it would have been
+ * while this row was measured.
+*/
     public double bestPerSecond(OverloadRow row) {
         return row.sustainedPerSecond()
                 * rows.stream()
                         .filter(other -> other.enforced() == row.enforced() && other.manners() == row.manners())
                         .mapToDouble(OverloadRow::shareOfSustained)
-                        .max()
-                        .orElse(0);
+                        .reduce(1, Math::max);
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * @param enforced whether the nodes refuse calls
  * @param manners of the callers
  * @param times of what can be sustained that were offered
- * @param sustainedPerSecond calls that a closed loop got answered right before and after
+ * @param sustainedPerSecond calls that a closed loop would have got answered meanwhile, by the twin
  * @param offeredPerSecond calls that were due
  * @param goodPerSecond answered while the caller waited
  * @param refusedPerSecond requests that the nodes have refused

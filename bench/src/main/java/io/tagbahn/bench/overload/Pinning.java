@@ -13,14 +13,17 @@ import java.util.stream.Stream;
 /** Processors that processes are held to, by {@code taskset}, so that those that make load don't take from the others. */
 final class Pinning {
 
-    private static final int SECONDS_MAX = 10;
+    /** As they were at first: a process that is held to some counts only those. */
+static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
+private static final int SECONDS_MAX = 10;
     private static final Pattern COMPILER = Pattern.compile("C[12] Compiler");
 
     private Pinning() {}
 
     /** Whether this machine has at least two processors, and the means. */
     static boolean isPossible() {
-        return Runtime.getRuntime().availableProcessors() > 1
+        return PROCESSORS > 1
                 && run(List.of(
                         "taskset", "-p", Long.toString(ProcessHandle.current().pid())));
     }
@@ -30,7 +33,10 @@ final class Pinning {
         return run(List.of("taskset", "-a", "-c", "-p", processors, Long.toString(pid)));
     }
 
-    /** Holds the compilers of a JVM to other processors than its other threads. */
+    /** Lets this process use all processors again, and with it those that it starts from now on. */
+static boolean release() { return hold(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1)); }
+
+/** Holds the compilers of a JVM to other processors than its other threads. */
     static boolean holdCompilers(long pid, String processors) {
         return threads(pid).stream()
                 .filter(Pinning::isCompiler)

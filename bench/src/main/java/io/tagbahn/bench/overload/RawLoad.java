@@ -52,8 +52,12 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
     private long nowNanos;
     private boolean closedLoopRuns;
 
-    /** A call that will be made again. */
-    private record Again(long atNanos, int attempt, int slot) {}
+    /**
+ * A call that will be made again.
+ *
+ * @param dueNanos from when its deadline and its latency count
+ */
+private record Again(long atNanos, long dueNanos, int attempt, int slot) {}
 
     RawLoad(
             List<InetSocketAddress> nodes,
@@ -70,7 +74,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
         this.random = random;
         this.selector = Selector.open();
         this.budget = RetryBudget.standard(ticker);
-        this.throttle = AdaptiveThrottle.standard(ticker, random);
+        this.throttle = AdaptiveThrottle.tight(ticker, random);
         for (int i = 0; i < connections; i++) {
             RawConnection connection = new RawConnection(nodes.get(i % nodes.size()));
             connection.channel().register(selector, SelectionKey.OP_READ, connection);
@@ -82,7 +86,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
     Offered run(OfferedLoad asked) throws IOException {
         load = asked;
         budget = RetryBudget.standard(ticker);
-        throttle = AdaptiveThrottle.standard(ticker, random);
+        throttle = AdaptiveThrottle.tight(ticker, random);
         offered = new Offered((int) (asked.length().plus(asked.after()).toMillis() / Offered.SLOT_MILLIS) + 1);
         startNanos = ticker.getAsLong();
         nowNanos = startNanos;
@@ -106,20 +110,15 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
             for (RawConnection connection : connections) {
                 connection.flush();
             }
-            poll(due);
+            poll();
             nowNanos = ticker.getAsLong();
         }
         return offered;
     }
 
-    private void poll(double due) throws IOException {
-        // A closed loop keeps its processor as busy as the highest rates do: where two processors share a core, the
-        // node's
-        // is slower beside a busy one, and what can be sustained would be told too high.
-        boolean busy = load.isClosed() || due - ticker.getAsLong() < 1_000_000;
-        int ready = busy ? selector.selectNow() : selector.select(1);
-        if (ready > 0) {
-            nowNanos = ticker.getAsLong();
+    private void poll() throws IOException {
+if (selector.select(1) > 0) {
+nowNanos = ticker.getAsLong();
             for (SelectionKey key : selector.selectedKeys()) {
                 ((RawConnection) key.attachment()).read(this);
             }
@@ -161,7 +160,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
     private void callAgain() {
         while (!again.isEmpty() && again.element().atNanos() <= nowNanos) {
             Again call = again.remove();
-            send(nowNanos, call.attempt(), call.slot());
+            if (load.manners() != Manners.OBEDIENT || throttle.admits()) { send(call.dueNanos(), call.attempt(), call.slot()); }
         }
     }
 
@@ -186,7 +185,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
 
     private void insist(int attempt, int slot) {
         if (attempt < ATTEMPTS_MAX) {
-            again.add(new Again(nowNanos, attempt + 1, slot));
+            again.add(new Again(nowNanos, nowNanos, attempt + 1, slot));
         }
     }
 
@@ -207,6 +206,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
             attempts[at] = 0;
             if (nowNanos - dueNanos[at] <= deadlineNanos) {
                 offered.good(slotOf[at], nowNanos - dueNanos[at]);
+offered.goodDuring += nowNanos - startNanos < load.length().toNanos() ? 1 : 0;
                 accepted();
             } else {
                 offered.timedOut++;
@@ -245,7 +245,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
                 waitMillis < 0 ? 0 : (long) (TimeUnit.MILLISECONDS.toNanos(waitMillis) * (1 + random.nextDouble()));
         boolean inTime = nowNanos - dueNanos[at] + waitNanos < deadlineNanos;
         if (attempt < ATTEMPTS_MAX && inTime && budget.tryRetryWithinShare()) {
-            again.add(new Again(nowNanos + waitNanos, attempt + 1, slotOf[at]));
+            again.add(new Again(nowNanos + waitNanos, dueNanos[at], attempt + 1, slotOf[at]));
         }
     }
 
