@@ -56,7 +56,7 @@ public final class CallerQuotas {
         Share share = shares.computeIfAbsent(caller, name -> {
             Share first = new Share();
             // Its account has not been asked yet: the first calls of a caller don't wait for that.
-            first.calls = Math.max(1, (double) terms.burst() / nodes / 2);
+            first.calls = Math.max(1, (double) terms.callsMax() / nodes / 2);
             first.answeredNanos = nowNanos;
             first.filledNanos = nowNanos;
             return first;
@@ -97,7 +97,7 @@ public final class CallerQuotas {
     public synchronized void drawn(String caller, long calls, long nowNanos) {
         Share share = shares.get(caller);
         if (share != null) {
-            share.calls = Math.min((double) terms.burst(), share.calls + calls);
+            share.calls = Math.min((double) terms.callsMax(), share.calls + calls);
             share.answeredNanos = nowNanos;
         }
     }

@@ -18,4 +18,12 @@ public record QuotaTerms(long perSecond, long burst) {
     public boolean isLimited() {
         return perSecond > 0;
     }
+
+    /**
+     * What an account or a share holds at most: the burst, but more than half a second of the rate. All that a caller gets
+     * between two draws has to fit, also where a draw is late.
+     */
+    long callsMax() {
+        return Math.max(burst, perSecond / 2 + 1);
+    }
 }

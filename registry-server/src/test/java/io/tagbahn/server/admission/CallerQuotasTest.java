@@ -13,13 +13,18 @@ final class CallerQuotasTest {
     private static final long ROUND_MILLIS = 200;
     private static final QuotaTerms TERMS = new QuotaTerms(1_000, 2_000);
 
-    private final QuotaAccounts account = new QuotaAccounts(TERMS);
+    private QuotaAccounts account = new QuotaAccounts(TERMS);
     private final List<CallerQuotas> nodes = new ArrayList<>();
     private long nowNanos = 1;
 
     private void nodes(int count) {
+        nodes(count, TERMS);
+    }
+
+    private void nodes(int count, QuotaTerms terms) {
+        account = new QuotaAccounts(terms);
         for (int i = 0; i < count; i++) {
-            CallerQuotas node = new CallerQuotas(TERMS);
+            CallerQuotas node = new CallerQuotas(terms);
             node.nodes(count);
             nodes.add(node);
         }
@@ -54,6 +59,13 @@ final class CallerQuotasTest {
         assertThat(run(10, true, 5_000, 0, 0, 0)).isBetween(9_500L, 10_500L);
         run(5, true, 2_000, 2_000, 100, 2_000);
         assertThat(run(10, true, 2_000, 2_000, 100, 2_000)).isBetween(9_000L, 11_000L);
+    }
+
+    @Test
+    void aSmallBurstDoesNotLowerTheRate() {
+        nodes(1, new QuotaTerms(20_000, 1_000));
+        run(3, true, 30_000);
+        assertThat(run(2, true, 30_000)).isBetween(39_000L, 41_000L);
     }
 
     @Test
