@@ -19,7 +19,7 @@ public final class CallerQuotas {
     /** Without an answer for so long, an account counts as lost. */
     static final long LOST_NANOS = 1_000_000_000L;
 
-    /** What was drawn and not used for so long is let go. */
+    /** A share that was not used for so long is let go, once its account has made good its advance. */
     static final long IDLE_NANOS = 2_000_000_000L;
 
     /** More is drawn than was used, so that a caller that grows is not held up by rounds. */
@@ -40,6 +40,10 @@ public final class CallerQuotas {
         private long answeredNanos;
         private long usedNanos;
         private long filledNanos;
+
+        boolean isIdle(long nowNanos) {
+            return nowNanos - usedNanos > IDLE_NANOS;
+        }
     }
 
     public CallerQuotas(QuotaTerms terms) {
@@ -51,12 +55,16 @@ public final class CallerQuotas {
         nodes = Math.max(1, count);
     }
 
+    /** What a new share is lent, so that the first calls of a caller don't wait for its account. */
+    private double advance() {
+        return Math.max(1, (double) terms.callsMax() / nodes / 2);
+    }
+
     /** Takes a call out of the caller's share; false where there is none left. */
     public synchronized boolean take(String caller, long nowNanos) {
         Share share = shares.computeIfAbsent(caller, name -> {
             Share first = new Share();
-            // Its account has not been asked yet: the first calls of a caller don't wait for that.
-            first.calls = Math.max(1, (double) terms.callsMax() / nodes / 2);
+            first.calls = advance();
             first.answeredNanos = nowNanos;
             first.filledNanos = nowNanos;
             return first;
@@ -79,17 +87,25 @@ public final class CallerQuotas {
     /** What has to be drawn from accounts now, by caller, at most so many callers; asked for in each round. */
     public synchronized Map<String, Long> wanted(int most, long nowNanos) {
         Map<String, Long> wanted = new LinkedHashMap<>();
-        shares.values().removeIf(share -> nowNanos - share.usedNanos > IDLE_NANOS);
+        double advance = advance();
+        // Were one let go that holds less than a new one, its caller would gain by pausing.
+        shares.values().removeIf(share -> share.isIdle(nowNanos) && share.calls >= advance);
         for (Map.Entry<String, Share> each : shares.entrySet()) {
             Share share = each.getValue();
             long want = (long) Math.ceil((double) share.asked * AHEAD - share.calls);
             if (want > 0 && wanted.size() < most) {
                 wanted.put(each.getKey(), want);
-            } else if (want <= 0) {
+            } else if (want <= 0 && !share.isIdle(nowNanos)) {
                 share.answeredNanos = nowNanos; // nothing is missing
             }
             share.asked = 0;
         }
+        // Advances come last: nobody waits for them.
+        shares.forEach((caller, share) -> {
+            if (share.isIdle(nowNanos) && wanted.size() < most) {
+                wanted.put(caller, (long) Math.ceil(advance - share.calls));
+            }
+        });
         return wanted;
     }
 

@@ -5,7 +5,7 @@ package io.tagbahn.server.admission;
  * How much each caller may use of the whole cluster.
  *
  * @param perSecond calls; 0 where there is no limit
- * @param burst calls that a caller which was quiet may make at once
+ * @param burst calls that a quiet caller saves up in its account
  */
 public record QuotaTerms(long perSecond, long burst) {
 

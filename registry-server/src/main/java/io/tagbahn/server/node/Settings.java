@@ -321,7 +321,9 @@ final class Settings {
                     1_000,
                     1,
                     PIECES_MAX,
-                    "Calls that a caller which was quiet may make at once; the same on all nodes."));
+                    "Calls that a quiet caller saves up, at least half a second of its rate; nodes draw on them five times"
+                            + " a second. Until its first draw a node lends half of this, divided by the number of nodes."
+                            + " The same on all nodes."));
 
     /** In the order in which they are described. Those of an edge stand beside what is made of them. */
     static final List<Setting> ALL = Stream.of(

@@ -69,6 +69,21 @@ final class CallerQuotasTest {
     }
 
     @Test
+    void aCallerGainsNothingByPausing() {
+        nodes(1, new QuotaTerms(10, 1_000));
+        long let = 0;
+        for (int i = 0; i < 20; i++) {
+            let += run(1, true, 500);
+            run(3, true, 0);
+        }
+        // Its burst, one advance, and its rate for 80 s.
+        assertThat(let).isBetween(2_200L, 2_300L);
+        run(60, true, 0);
+        assertThat(nodes.get(0).wanted(1_000, nowNanos)).as("owed").isEmpty();
+        assertThat(run(1, true, 500)).isEqualTo(500);
+    }
+
+    @Test
     void whoKeepsToItIsNeverRefused() {
         nodes(3);
         assertThat(run(20, true, 700, 100, 100)).isBetween(17_990L, 18_000L);
