@@ -128,7 +128,8 @@ public final class FrontDoor {
 
     /**
      * The context of a call as it stands when the call is begun: the caller's, its deadline less the time that the call
-     * has already spent here.
+     * has already spent here. The call is the one that this thread's door has decided on or {@linkplain LoopDoor#resume
+     * resumed} last.
      *
      * @param told what the call says of itself
      * @param arrivedNanos when it was read, by the ticker
@@ -219,6 +220,15 @@ public final class FrontDoor {
             boolean elsewhere = isBetterElsewhere();
             (elsewhere ? sentElsewhere : sentLater).increment();
             return Optional.of(new Refusal(elsewhere, WAIT_MILLIS * loop.excess()));
+        }
+
+        /**
+         * Turns back to a call that was let in, where others may have come to the door while the rest of it was read.
+         *
+         * @param criticality of calls of its kind
+         */
+        public void resume(Criticality criticality) {
+            begun = criticality;
         }
 
         private boolean isBetterElsewhere() {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.TestingWeb.encoded;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,9 @@ import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.thrift.LeaseRef;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -372,11 +376,12 @@ final class HttpApiTest {
     }
 
     @Test
-    void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() {
+    void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() throws IOException {
         stop();
         node = Node.start(NodeConfig.parse(Map.of(
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", folder.toString(),
+                "http.threads", "1",
                 "quota.calls-per-second", "1",
                 "quota.burst", "2")));
         web = new TestingWeb(node.httpAddress().orElseThrow());
@@ -395,6 +400,26 @@ final class HttpApiTest {
         assertThat(refused.header("retry-after")).isEqualTo("1");
         assertThat(refused.json().get("signal").asText()).isEqualTo("RETRY_AFTER");
         assertThat(refused.json().get("retryAfterMillis").asLong()).isPositive();
+        assertThat(heartbeatAroundARead("greedy")).contains("HTTP/1.1 200");
+    }
+
+    /** The answer to a heartbeat between whose head and body the same caller reads. */
+    private String heartbeatAroundARead(String name) throws IOException {
+        String body = "{\"leases\":[]}";
+        String head = "POST /v1/heartbeats HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n"
+                + "content-type: application/json\r\nexpect: 100-continue\r\n"
+                + "tagbahn-caller: " + name + "\r\ncontent-length: " + body.length() + "\r\n\r\n";
+        int port = node.httpAddress().orElseThrow().getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write(head.getBytes(ISO_8859_1));
+            String goOn = "HTTP/1.1 100";
+            assertThat(socket.getInputStream().readNBytes(goOn.length())).isEqualTo(goOn.getBytes(ISO_8859_1));
+            Answer read = web.send(web.request("/v1/owners?tag=t").header("Tagbahn-Caller", name));
+            assertThat(read.status()).isIn(200, 429);
+            socket.getOutputStream().write(body.getBytes(ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+        }
     }
 
     // ------------------------------------------------------------ the document

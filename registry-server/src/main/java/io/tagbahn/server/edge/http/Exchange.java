@@ -236,8 +236,7 @@ final class Exchange {
         if (asked == null) {
             throw new IllegalArgumentException("a request without a target is not begun");
         }
-        CallContext context =
-                at.route().kind().criticality().isPresent() ? shared.front.admitted(told, arrivedNanos, peer) : told;
+        CallContext context = at.route().kind().criticality().map(usual -> admitted(usual, told)).orElse(told);
         // Whoever changes something may have it written down where that came from.
         CallContext known = request.method().equals(HttpMethod.GET) ? context : context.withFrom(FrontDoor.shown(peer));
         WebRequest web =
@@ -245,6 +244,11 @@ final class Exchange {
         Routes.check(at.route(), web);
         HttpCall call = new HttpCall(web, at.names());
         return at.route().operation().run(call).thenCompose(reply -> outcome(reply, call));
+    }
+
+    private CallContext admitted(Criticality usual, CallContext told) {
+        door.ifPresent(loop -> loop.resume(usual));
+        return shared.front.admitted(told, arrivedNanos, peer);
     }
 
     private static CompletionStage<? extends Outcome> outcome(Reply reply, HttpCall call) {
