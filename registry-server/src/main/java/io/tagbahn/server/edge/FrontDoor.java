@@ -143,7 +143,7 @@ public final class FrontDoor {
             door.checkTold();
         }
         if (door != null && door.begun != Criticality.CRITICAL) {
-            checkQuota(told, peer);
+            checkQuota(told, door.begun, peer);
         }
         if (told.deadline().isEmpty()) {
             return told;
@@ -151,7 +151,9 @@ public final class FrontDoor {
         Duration waited = Duration.ofNanos(ticker.getAsLong() - arrivedNanos);
         Duration remaining = told.deadline().get().minus(waited);
         if (remaining.isNegative() || remaining.isZero()) {
-            counts.count(Decision.EXPIRED, told.criticality());
+            if (door != null) {
+                counts.count(Decision.EXPIRED, door.begun);
+            }
             return told.withDeadline(Duration.ZERO);
         }
         return told.withDeadline(remaining);
@@ -166,7 +168,7 @@ public final class FrontDoor {
         return peer.toString();
     }
 
-    private void checkQuota(CallContext context, SocketAddress peer) {
+    private void checkQuota(CallContext context, Criticality usual, SocketAddress peer) {
         String caller = context.caller()
                 .orElseGet(() -> peer instanceof InetSocketAddress address
                         ? address.getAddress().getHostAddress()
@@ -174,7 +176,7 @@ public final class FrontDoor {
         if (hasQuota.test(caller)) {
             return;
         }
-        counts.count(Decision.OVER_QUOTA, context.criticality());
+        counts.count(Decision.OVER_QUOTA, usual);
         if (terms.mode() == AdmissionMode.ENFORCE) {
             throw new Overloaded(
                     "'" + caller + "' makes more calls than it may", Signal.RETRY_AFTER, Optional.of(QUOTA_WAIT));

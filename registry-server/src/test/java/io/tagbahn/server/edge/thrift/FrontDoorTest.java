@@ -224,6 +224,19 @@ final class FrontDoorTest {
     }
 
     @Test
+    void callsAreCountedUnderTheClassOfTheirMethodWhateverTheyClaim() {
+        CallContext claim = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.CRITICAL).setDeadlineMillis(1);
+        ThriftGate gate = new ThriftGate(front);
+        RpcCall call = call();
+        assertThat(door.refusal("watch", 0, nowNanos)).isEmpty();
+        nowNanos += 2 * MILLI;
+        assertThat(gate.admitted(claim, call).deadline()).contains(Duration.ZERO);
+        hasQuota = false;
+        assertThatThrownBy(() -> gate.admitted(claim, call)).isInstanceOf(Overloaded.class);
+        assertThat(front.counts().all()).containsEntry("expired.sheddable", 1L).containsEntry("over-quota.sheddable", 1L);
+    }
+
+    @Test
     void itIsBusyForASecondAfterARefusal() {
         assertThat(front.isBusy()).isFalse();
         assertThat(door.refusal("tagDiscover", 300 * MILLI, nowNanos)).isPresent();
