@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.Instance;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What a caller makes of the registry's lists. */
+final class CallerHostsTest extends CallerFixture {
+
+    @Test
+    void callWaitsForTheFirstListWithinItsTime() {
+        Caller caller = caller(CallerConfig.defaults());
+        CompletableFuture<String> early =
+                caller.callAsync(Idempotency.IDEMPOTENT, this::answering).toCompletableFuture();
+        time.pass(Duration.ofMillis(900));
+        assertThat(early).isNotDone();
+        list.list(TestingHosts.hosts(1));
+        time.pass(Duration.ofMillis(1));
+        assertThat(early).isCompletedWithValue("page");
+    }
+
+    @Test
+    void callWithoutAnyListFailsForLackOfHosts() {
+        Caller caller = caller(CallerConfig.defaults());
+        CompletableFuture<String> answer =
+                caller.callAsync(Idempotency.IDEMPOTENT, this::answering).toCompletableFuture();
+        time.pass(Duration.ofSeconds(1));
+        assertThat(failure(answer)).isInstanceOf(NoHosts.class);
+        list.list(List.of());
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
+                .isInstanceOf(NoHosts.class);
+        assertThat(caller.counters().noHosts()).isEqualTo(2);
+    }
+
+    @Test
+    void listThatIsNotCompleteTakesNobodyAway() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        list.list(List.of(TestingHosts.host(7)), false);
+        assertThat(caller.hosts()).hasSize(4);
+        list.list(List.of(TestingHosts.host(7)), true);
+        assertThat(caller.hosts()).hasSize(1);
+    }
+
+    @Test
+    void emptyListThatIsNotCompleteSaysNothing() {
+        Caller caller = caller(CallerConfig.defaults());
+        list.list(List.of(), false);
+        CompletableFuture<String> early =
+                caller.callAsync(Idempotency.IDEMPOTENT, this::answering).toCompletableFuture();
+        assertThat(early).isNotDone();
+        list.list(TestingHosts.hosts(1));
+        time.pass(Duration.ofMillis(1));
+        assertThat(early).isCompletedWithValue("page");
+    }
+
+    @Test
+    void emptyListIsBelievedAfterWhileOnly() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        list.list(List.of());
+        time.pass(Duration.ofSeconds(29));
+        assertThat(caller.hosts()).hasSize(3);
+        list.list(TestingHosts.hosts(3));
+        time.pass(Duration.ofSeconds(29));
+        assertThat(caller.hosts()).hasSize(3);
+        list.list(List.of());
+        time.pass(Duration.ofSeconds(31));
+        assertThat(caller.hosts()).isEmpty();
+    }
+
+    @Test
+    void hostThatIsGoneGetsNoMoreCalls() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        list.list(TestingHosts.hosts(2));
+        Set<Instance> called = new HashSet<>();
+        for (int i = 0; i < 50; i++) {
+            make(caller, Idempotency.IDEMPOTENT, this::answering);
+        }
+        asked.forEach(each -> called.add(each.instance()));
+        assertThat(called).containsExactlyInAnyOrderElementsOf(TestingHosts.hosts(2));
+    }
+}

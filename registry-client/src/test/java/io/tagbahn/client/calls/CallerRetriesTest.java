@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.Instance;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What may be repeated (FF-34). */
+final class CallerRetriesTest extends CallerFixture {
+
+    @Test
+    void callThatIsNotIdempotentIsCarriedOutOnceAndItsOutcomeIsUnknown() {
+        Caller caller = callerOf(5, CallerConfig.defaults().withRetry(AT_ONCE));
+        CompletableFuture<String> answer =
+                caller.callAsync(Idempotency.NOT_IDEMPOTENT, this::hanging).toCompletableFuture();
+        time.pass(Duration.ofSeconds(2));
+        assertThat(failure(answer)).isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(asked).hasSize(1);
+        assertThat(caller.counters().outcomeUnknown()).isEqualTo(1);
+    }
+
+    @Test
+    void failureAfterSendingOfCallThatIsNotIdempotentIsNotRepeated() {
+        Caller caller = callerOf(5, CallerConfig.defaults().withRetry(AT_ONCE));
+        CompletableFuture<String> answer =
+                call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new IOException("reset")));
+        assertThat(failure(answer)).isInstanceOf(CallOutcomeUnknown.class).hasMessageContaining("reset");
+        assertThat(asked).hasSize(1);
+    }
+
+    @Test
+    void refusedConnectionAllowsAnotherHostWhateverTheCallDoes() {
+        Caller caller = callerOf(5, CallerConfig.defaults());
+        CompletableFuture<String> answer = call(
+                caller,
+                Idempotency.NOT_IDEMPOTENT,
+                host -> host.attempt() < 2 ? failing(host, new ConnectException("refused")) : answering(host));
+        assertThat(answer).isCompletedWithValue("page");
+        assertThat(asked)
+                .extracting(CalledHost::address)
+                .doesNotHaveDuplicates()
+                .hasSize(3);
+        assertThat(caller.counters().retries()).isEqualTo(2);
+        assertThat(events).filteredOn(CallEvent.Retried.class::isInstance).hasSize(2);
+    }
+
+    @Test
+    void idempotentCallIsRepeatedOnAnotherHost() {
+        Caller caller = callerOf(2, CallerConfig.defaults().withRetry(AT_ONCE));
+        CompletableFuture<String> answer = call(
+                caller,
+                Idempotency.IDEMPOTENT,
+                host -> host.attempt() == 0 ? failing(host, new IOException("reset")) : answering(host));
+        assertThat(answer).isCompletedWithValue("page");
+        assertThat(asked)
+                .extracting(CalledHost::address)
+                .doesNotHaveDuplicates()
+                .hasSize(2);
+    }
+
+    @Test
+    void repetitionsAvoidHostsThatHaveJustFailed() {
+        Caller caller = callerOf(8, CallerConfig.defaults());
+        Instance well = caller.hosts().get(0).instance();
+
+        for (int i = 0; i < 15; i++) {
+            make(
+                    caller,
+                    Idempotency.IDEMPOTENT,
+                    host -> host.instance().equals(well) ? answering(host) : failing(host, new NotSent("refused")));
+        }
+
+        Set<Instance> seen = new HashSet<>();
+        for (CalledHost host : asked) {
+            if (!seen.add(host.instance()) && host.attempt() > 0) {
+                assertThat(host.instance()).isEqualTo(well);
+            }
+        }
+        assertThat(caller.counters().retries()).isGreaterThan(7);
+    }
+
+    @Test
+    void onlyHostIsAskedAgainAfterPause() {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+        CompletableFuture<String> answer = call(
+                caller,
+                Idempotency.IDEMPOTENT,
+                host -> host.attempt() == 0 ? failing(host, new NotSent("refused")) : answering(host));
+        assertThat(answer).isCompletedWithValue("page");
+        assertThat(asked).hasSize(2);
+    }
+
+    @Test
+    void hostsAnswerIsNotRepeatedEvenWhereItIsFailure() {
+        Caller caller = caller(CallerConfig.defaults(), error -> error instanceof NoSuchElementException ? FailureKind.ANSWERED : FailureKind.of(error), CallListener.NONE);
+        list.list(TestingHosts.hosts(3));
+        CompletableFuture<String> answer =
+                call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NoSuchElementException("no such book")));
+        assertThat(failure(answer)).isInstanceOf(NoSuchElementException.class);
+        assertThat(asked).hasSize(1);
+        assertThat(caller.counters().failed()).isEqualTo(1);
+    }
+
+    @Test
+    void earlierAttemptThatMayHaveBeenCarriedOutIsNotForgotten() {
+        Caller caller = callerOf(3, CallerConfig.defaults().withRetry(AT_ONCE));
+        CompletableFuture<String> answer = call(
+                caller,
+                Idempotency.IDEMPOTENT,
+                host -> failing(host, host.attempt() == 0 ? new IOException("reset") : new NotSent("refused")));
+        assertThat(failure(answer)).isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(asked).hasSize(3);
+    }
+
+    @Test
+    void callThatReachedNobodyIsSaidToHave() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        CompletableFuture<String> answer =
+                call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
+        assertThat(failure(answer)).isInstanceOf(NotSent.class);
+        assertThat(asked).hasSize(3);
+    }
+}

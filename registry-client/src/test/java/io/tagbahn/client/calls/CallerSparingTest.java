@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.Instance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What spares hosts that fail or are full: breaker, budget, throttle and ejection. */
+final class CallerSparingTest extends CallerFixture {
+
+    @Test
+    void hostThatFailsIsLeftAloneAndTriedAgainLater() {
+        Caller caller = callerOf(
+                1, CallerConfig.defaults().withRetry(RetryConfig.none()).withThrottle(false));
+        for (int i = 0; i < 5; i++) {
+            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
+        }
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
+                .isInstanceOfSatisfying(
+                        CallRejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CallRejected.Reason.BREAKER));
+        assertThat(asked).hasSize(5);
+        time.pass(Duration.ofSeconds(2));
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        assertThat(caller.counters().breakersOpened()).isEqualTo(1);
+    }
+
+    @Test
+    void whereAllHostsHaveFailedAtOnceTheyAreSoonTriedAgain() {
+        Caller caller = callerOf(
+                3, CallerConfig.defaults().withRetry(RetryConfig.none()).withThrottle(false));
+        for (int i = 0; i < 15; i++) {
+            caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new IOException("stood still")));
+        }
+        assertThat(caller.hosts()).extracting(HostView::breaker).containsOnly("OPEN");
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
+                .isInstanceOf(CallRejected.class);
+        time.pass(Duration.ofMillis(200)); // a tenth of what a breaker is open for
+        for (int i = 0; i < 10; i++) {
+            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        }
+        assertThat(caller.hosts()).extracting(HostView::breaker).contains("CLOSED");
+    }
+
+    @Test
+    void hostsThatAllHangGetFewProbes() {
+        Caller caller = callerOf(3, CallerConfig.defaults().withRetry(RetryConfig.none()));
+        for (int i = 0; i < 15; i++) {
+            caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
+        }
+        asked.clear();
+        time.pass(Duration.ofMillis(200));
+        for (int i = 0; i < 100; i++) {
+            caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
+            time.pass(Duration.ofMillis(5));
+        }
+        assertThat(asked).hasSize(3); // one for each
+    }
+
+    /** FF-01, through everything: cancelled, interrupted and thrown away probes give their place back. */
+    @Test
+    void probesThatAreGivenUpGiveTheirPlaceBack() {
+        for (int trial = 0; trial < 1_000; trial++) {
+            Random random = new Random(trial);
+            SteppedTime now = new SteppedTime(random.nextLong());
+            TestingHosts one = new TestingHosts();
+            CallerConfig config = CallerConfig.defaults()
+                    .withRetry(RetryConfig.none())
+                    .withThrottle(false)
+                    .withTimeout(Duration.ofMinutes(10));
+            Caller caller = one.caller(config, now, random);
+            one.list(TestingHosts.hosts(1));
+            for (int i = 0; i < 5; i++) {
+                caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
+            }
+            assertThat(caller.hosts().get(0).breaker()).isEqualTo("OPEN");
+            now.pass(Duration.ofSeconds(2));
+            for (int i = 0; i < 20; i++) {
+                switch (random.nextInt(3)) {
+                    case 0 ->
+                        caller.callAsync(Idempotency.IDEMPOTENT, host -> new CompletableFuture<String>())
+                                .toCompletableFuture()
+                                .cancel(true);
+                    case 1 ->
+                        caller.callAsync(Idempotency.IDEMPOTENT, host -> {
+                            throw new IllegalStateException("a filter said no");
+                        });
+                    default -> {
+                        caller.callAsync(Idempotency.IDEMPOTENT, host -> {
+                            throw new InterruptedException("interrupted");
+                        });
+                        assertThat(Thread.interrupted()).as("stays interrupted").isTrue();
+                    }
+                }
+            }
+            assertThat(caller.hosts().get(0).pending()).as("seed %d", trial).isZero();
+            for (int i = 0; i < 2; i++) {
+                assertThat(caller.callAsync(Idempotency.IDEMPOTENT, this::answering)
+                                .toCompletableFuture())
+                        .as("seed %d", trial)
+                        .isCompletedWithValue("page");
+            }
+            assertThat(caller.hosts().get(0).breaker()).as("seed %d", trial).isEqualTo("CLOSED");
+        }
+    }
+
+    @Test
+    void repetitionsStayWithinTheirBudget() {
+        CallerConfig config = new CallerConfig(
+                Duration.ofSeconds(1),
+                Optional.empty(),
+                AT_ONCE.withBudget(0.2, 0),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                SpreadConfig.defaults(),
+                false);
+        Caller caller = callerOf(5, config);
+        for (int i = 0; i < 100; i++) {
+            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
+        }
+        assertThat(caller.counters().amplification()).isBetween(1.15, 1.2);
+        assertThat(caller.counters().budgetSpent()).isPositive();
+        assertThat(events).anyMatch(CallEvent.BudgetSpent.class::isInstance);
+    }
+
+    @Test
+    void callsFailHereWhereTheHostsRejectMostOfThem() {
+        Caller caller = callerOf(5, CallerConfig.defaults());
+        for (int i = 0; i < 200; i++) {
+            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new HostRejected("full")));
+        }
+        CallCounters counters = caller.counters();
+        assertThat(counters.throttled()).isGreaterThan(100);
+        assertThat(counters.attempts()).isLessThan(100);
+        assertThat(counters.hostRejected() + counters.throttled()).isEqualTo(200);
+    }
+
+    @Test
+    void hostThatNamesTimeIsLeftAloneForIt() {
+        Caller caller = callerOf(2, CallerConfig.defaults());
+        HostRejected later = new HostRejected("full", Optional.of(Duration.ofSeconds(5)));
+        make(caller, Idempotency.IDEMPOTENT, host -> host.attempt() == 0 ? failing(host, later) : answering(host));
+        Instance rejecting = asked.get(0).instance();
+        asked.clear();
+        for (int i = 0; i < 50; i++) {
+            make(caller, Idempotency.IDEMPOTENT, this::answering);
+        }
+        assertThat(asked).extracting(CalledHost::instance).doesNotContain(rejecting);
+        time.pass(Duration.ofSeconds(5));
+        for (int i = 0; i < 50; i++) {
+            make(caller, Idempotency.IDEMPOTENT, this::answering);
+        }
+        assertThat(asked).extracting(CalledHost::instance).contains(rejecting);
+    }
+
+    @Test
+    void hostThatDoesWorseThanTheOthersIsLeftOutForWhile() {
+        CallerConfig config = CallerConfig.defaults().withThrottle(false);
+        Caller caller = caller(new CallerConfig(
+                config.timeout(),
+                config.attemptTimeout(),
+                AT_ONCE,
+                config.bulkhead(),
+                Optional.empty(),
+                config.ejection(),
+                config.spread(),
+                false));
+        List<Instance> hosts = TestingHosts.hosts(4);
+        list.list(hosts);
+        Instance bad = hosts.get(2);
+        for (int i = 0; i < 100; i++) {
+            make(
+                    caller,
+                    Idempotency.IDEMPOTENT,
+                    host -> host.instance().equals(bad) ? failing(host, new IOException("broken")) : answering(host));
+        }
+        assertThat(events).filteredOn(CallEvent.Ejected.class::isInstance).hasSize(1);
+        assertThat(caller.hosts())
+                .filteredOn(HostView::ejected)
+                .extracting(HostView::instance)
+                .containsExactly(bad);
+        time.pass(Duration.ofSeconds(5));
+        assertThat(events).anyMatch(CallEvent.Returned.class::isInstance);
+    }
+}

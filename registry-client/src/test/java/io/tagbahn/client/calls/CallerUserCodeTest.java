@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** The user's functions and listeners: where they run, and what comes of their failures. */
+final class CallerUserCodeTest extends CallerFixture {
+
+    @Test
+    void blockingCallRunsOnTheThreadThatMakesIt() {
+        Caller caller = callerOf(2, CallerConfig.defaults());
+        Thread here = Thread.currentThread();
+        String answer = caller.call(Idempotency.IDEMPOTENT, host -> {
+            assertThat(Thread.currentThread()).isSameAs(here);
+            if (host.attempt() == 0) {
+                throw new ConnectException("refused");
+            }
+            return "page";
+        });
+        assertThat(answer).isEqualTo("page");
+    }
+
+    @Test
+    void interruptedCallSaysSoAndLeavesTheThreadInterrupted() {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+        assertThatThrownBy(() -> caller.call(Idempotency.IDEMPOTENT, host -> {
+                    throw new InterruptedException("stop");
+                }))
+                .isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(Thread.interrupted()).isTrue();
+        Caller without = caller(CallerConfig.defaults());
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> without.call(Idempotency.IDEMPOTENT, host -> "page"))
+                .isInstanceOf(NotSent.class);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void checkedAnswerIsWrapped() {
+        Caller caller = caller(CallerConfig.defaults(), error -> FailureKind.ANSWERED, CallListener.NONE);
+        list.list(TestingHosts.hosts(1));
+        assertThatThrownBy(() -> caller.call(Idempotency.IDEMPOTENT, host -> {
+                    throw new IOException("404");
+                }))
+                .isInstanceOf(CallFailed.class)
+                .hasCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void listenerThatFailsStopsNothing() {
+        Caller caller = list.caller(CallerConfig.defaults(), time, new Random(1), event -> {
+            throw new IllegalStateException("listener");
+        });
+        list.list(TestingHosts.hosts(1));
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+    }
+}
