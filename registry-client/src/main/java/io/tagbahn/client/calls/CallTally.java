@@ -58,7 +58,8 @@ final class CallTally {
     void tell(CallEvent event) {
         try {
             listener.on(event);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            // It is told in the midst of a call, which has to go on.
             log.warn("a listener failed", e);
         }
     }

@@ -62,7 +62,8 @@ public final class Caller implements AutoCloseable {
     /**
      * A caller as configured.
      *
-     * @param kinds what an attempt's failure says; {@link FailureKind#of} where nothing else is known
+     * @param kinds what an attempt's failure says; {@link FailureKind#of} where nothing else is known, and in its
+     *     place where it throws or returns null
      * @param listener is told of what is decided
      */
     public static Caller of(

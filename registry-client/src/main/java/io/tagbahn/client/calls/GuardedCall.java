@@ -8,6 +8,7 @@ import io.tagbahn.model.Overloaded;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One call, and everything that stands between it and the hosts, in this order: whether the caller is open, the deadline,
@@ -27,6 +30,8 @@ final class GuardedCall<T> {
 
     /** An attempt that took this part of its time has timed out, whatever exception says so. */
     private static final double TIMED_OUT = 0.95;
+
+    private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
     private final CallParts parts;
     private final Idempotency idempotency;
@@ -210,7 +215,7 @@ final class GuardedCall<T> {
         void make(CalledHost host) {
             CompletionStage<T> made;
             try {
-                made = function.on(host);
+                made = Objects.requireNonNull(function.on(host), "the function returned no stage");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 failed(e);
@@ -246,15 +251,24 @@ final class GuardedCall<T> {
 
         private void timedOut() {
             failed(new TimeoutException("no answer within " + share.toMillis() + " ms"));
+            cancel();
+        }
+
+        private void cancel() {
             CompletionStage<T> under = stage;
-            if (under != null) {
+            if (under == null) {
+                return;
+            }
+            try {
                 under.toCompletableFuture().cancel(true);
+            } catch (RuntimeException e) {
+                log.debug("a call to {} can't be cancelled", parts.target(), e); // no stage has to allow it
             }
         }
 
         private void failed(Throwable error) {
             Throwable cause = FailureKind.unwrap(error);
-            FailureKind kind = parts.kinds().apply(cause);
+            FailureKind kind = kind(cause);
             boolean timedOut = kind == FailureKind.HOST_FAILED
                     && parts.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
             boolean first = settle(
@@ -282,10 +296,7 @@ final class GuardedCall<T> {
         /** The call is of no use any more. */
         void giveUp() {
             if (settle(FailureOrAnswer.NOTHING, false)) {
-                CompletionStage<T> under = stage;
-                if (under != null) {
-                    under.toCompletableFuture().cancel(true);
-                }
+                cancel();
             }
         }
 
@@ -296,6 +307,16 @@ final class GuardedCall<T> {
             chosen.host()
                     .settle(chosen.permit(), outcome, sentNanos, parts.nanos().getAsLong(), timedOut);
             return true;
+        }
+    }
+
+    /** The user's word on a failure, or the usual one where there is none: the attempt has to be settled. */
+    private FailureKind kind(Throwable cause) {
+        try {
+            return Objects.requireNonNull(parts.kinds().apply(cause), "no kind");
+        } catch (RuntimeException | Error e) {
+            log.warn("a failure of a call to {} could not be classified", parts.target(), e);
+            return FailureKind.of(cause);
         }
     }
 

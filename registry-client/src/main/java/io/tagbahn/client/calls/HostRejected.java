@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,7 @@ public final class HostRejected extends CallFailure {
     /** @param retryAfter how long the host wants to be left alone */
     public HostRejected(String message, Optional<Duration> retryAfter) {
         super(message, null);
-        this.retryAfter = retryAfter;
+        this.retryAfter = Objects.requireNonNull(retryAfter, "retryAfter");
     }
 
     public Optional<Duration> retryAfter() {

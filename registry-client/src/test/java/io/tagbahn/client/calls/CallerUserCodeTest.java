@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The user's functions and listeners: where they run, and what comes of their failures. */
@@ -59,5 +62,47 @@ final class CallerUserCodeTest extends CallerFixture {
         });
         list.list(TestingHosts.hosts(1));
         assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the user's mistake
+    void failureThatCannotBeClassifiedIsOfItsUsualKind() {
+        Function<Throwable, FailureKind> silent = error -> null;
+        Function<Throwable, FailureKind> throwing = error -> {
+            throw new IllegalStateException("kinds");
+        };
+        CallerConfig onePlace =
+                CallerConfig.defaults().withBulkhead(BulkheadConfig.defaults().withCallsMax(1));
+        for (Function<Throwable, FailureKind> kinds : List.of(throwing, silent)) {
+            Caller caller = caller(onePlace, kinds, CallListener.NONE);
+            list.list(TestingHosts.hosts(1));
+            CompletableFuture<String> answer =
+                    call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new IOException("reset")));
+            assertThat(failure(answer)).isInstanceOf(CallOutcomeUnknown.class);
+            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the user's mistake
+    void functionThatReturnsNoStageFailsItsCall() {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, host -> null)))
+                .isInstanceOf(NullPointerException.class);
+    }
+
+    @Test
+    void callIsRepeatedThoughTheListenerThrowsAnError() {
+        Caller caller = caller(CallerConfig.defaults(), FailureKind::of, event -> {
+            if (event instanceof CallEvent.Retried) {
+                throw new NoClassDefFoundError("metrics");
+            }
+        });
+        list.list(TestingHosts.hosts(2));
+        CompletableFuture<String> answer = call(
+                caller,
+                Idempotency.IDEMPOTENT,
+                host -> host.attempt() == 0 ? failing(host, new NotSent("refused")) : answering(host));
+        assertThat(answer).isCompletedWithValue("page");
     }
 }
