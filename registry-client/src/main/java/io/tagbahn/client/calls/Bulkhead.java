@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,6 +50,17 @@ final class Bulkhead {
         if (next != null) {
             next.complete(null);
         }
+    }
+
+    /** Lets in all who wait, beyond the places there are: for when they will only find that the caller is closed. */
+    void admitAll() {
+        List<CompletableFuture<Void>> all;
+        synchronized (this) {
+            all = List.copyOf(waiting);
+            waiting.clear();
+            free -= all.size();
+        }
+        all.forEach(place -> place.complete(null));
     }
 
     synchronized int free() {

@@ -227,6 +227,7 @@ public final class Caller implements AutoCloseable {
         }
         closed = true;
         feed.close();
+        parts.bulkhead().ifPresent(Bulkhead::admitAll);
         end.run();
     }
 

@@ -152,6 +152,10 @@ final class GuardedCall<T> {
         if (answer.isDone()) {
             return;
         }
+        if (parts.isClosed().getAsBoolean()) {
+            refuse(CallRejected.Reason.CLOSED, "the caller is closed");
+            return;
+        }
         if (left().isZero()) {
             fail(new DeadlineExceeded("the time was over before the call was sent to a host of " + parts.target()));
             return;
@@ -163,11 +167,7 @@ final class GuardedCall<T> {
         }
         Optional<HostChoice.Chosen> chosen = parts.choice().choose(hosts, tried);
         if (chosen.isEmpty()) {
-            if (lastError == null) {
-                reject(CallRejected.Reason.BREAKER, "all hosts of " + parts.target() + " fail, or are full");
-            } else {
-                fail(new NoHosts("no host of " + parts.target() + " is left"));
-            }
+            refuse(CallRejected.Reason.BREAKER, "all hosts of " + parts.target() + " fail, or are full");
             return;
         }
         attempt(chosen.get());
@@ -400,6 +400,16 @@ final class GuardedCall<T> {
         return cause instanceof NotSent notSent
                 ? notSent
                 : new NotSent(parts.target() + " could not be reached " + told, cause);
+    }
+
+    /** The next attempt is not let out: a rejection only where it is the first, as that says that no host has the call. */
+    private void refuse(CallRejected.Reason reason, String message) {
+        Throwable error = lastError;
+        if (error == null) {
+            reject(reason, message);
+        } else {
+            answer.completeExceptionally(last(lastKind, error));
+        }
     }
 
     private void reject(CallRejected.Reason reason, String message) {

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -108,5 +109,35 @@ final class CallerAdmissionTest extends CallerFixture {
                 .isInstanceOfSatisfying(
                         CallRejected.class,
                         rejected -> assertThat(rejected.reason()).isEqualTo(CallRejected.Reason.CLOSED));
+    }
+
+    @Test
+    void callThatWaitsInTheBulkheadIsRejectedWhenTheCallerCloses() {
+        BulkheadConfig one = BulkheadConfig.defaults().withCallsMax(1);
+        Caller caller = callerOf(1, CallerConfig.defaults().withBulkhead(one));
+        CompletableFuture<String> stage = new CompletableFuture<>();
+        CompletableFuture<String> sent = call(caller, Idempotency.IDEMPOTENT, host -> stage);
+        CompletableFuture<String> waits = call(caller, Idempotency.IDEMPOTENT, this::answering);
+        caller.close();
+        time.pass(Duration.ofMillis(1));
+        assertThat(failure(waits))
+                .isInstanceOfSatisfying(
+                        CallRejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(CallRejected.Reason.CLOSED));
+        stage.complete("first");
+        assertThat(sent).isCompletedWithValue("first");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void callThatPausesIsNotRepeatedOnceTheCallerIsClosed() {
+        Caller caller = callerOf(2, CallerConfig.defaults());
+        CompletableFuture<String> answer = caller.<String>callAsync(
+                        Idempotency.IDEMPOTENT, host -> failing(host, new IOException("reset")))
+                .toCompletableFuture();
+        caller.close();
+        time.pass(Duration.ofSeconds(1));
+        assertThat(failure(answer)).isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(asked).hasSize(1);
     }
 }
