@@ -6,6 +6,7 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -43,6 +44,9 @@ public enum FailureKind {
                 || cause instanceof UnresolvedAddressException
                 || cause instanceof HttpConnectTimeoutException) {
             return NOT_SENT;
+        }
+        if (cause instanceof Overloaded overloaded && overloaded.signal() == Signal.STOP) {
+            return ANSWERED; // the call itself is what is wrong
         }
         if (cause instanceof HostRejected || cause instanceof Overloaded || cause instanceof NotReady) {
             return REJECTED;

@@ -4,11 +4,14 @@ package io.tagbahn.client.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Signal;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -127,5 +130,14 @@ final class CallerRetriesTest extends CallerFixture {
                 call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
         assertThat(failure(answer)).isInstanceOf(NotSent.class);
         assertThat(asked).hasSize(3);
+    }
+
+    @Test
+    void callThatIsToldToStopIsNotRepeated() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        Overloaded stop = new Overloaded("too long an answer", Signal.STOP, Optional.empty());
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, host -> failing(host, stop))))
+                .isSameAs(stop);
+        assertThat(asked).hasSize(1);
     }
 }
