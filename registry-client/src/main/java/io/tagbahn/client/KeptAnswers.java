@@ -249,7 +249,10 @@ final class KeptAnswers {
         }
         tally.refreshesFailed.increment();
         if (error != null && Failures.of(error) instanceof Overloaded overloaded) {
-            Duration asked = overloaded.retryAfter().orElse(Duration.ZERO);
+            Duration asked = overloaded
+                    .retryAfter()
+                    .map(each -> each.compareTo(Holds.MAX) < 0 ? each : Holds.MAX)
+                    .orElse(Duration.ZERO);
             return asked.compareTo(config.refreshEvery()) > 0 ? asked : part(0.8);
         }
         long interval = config.refreshEvery().toNanos();

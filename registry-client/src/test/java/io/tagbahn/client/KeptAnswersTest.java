@@ -367,6 +367,18 @@ class KeptAnswersTest {
     }
 
     @Test
+    void refreshesGoOnThoughTheRegistryHasAskedForADayOfRest() {
+        SimulatedClient client = client(REMEMBERING);
+        fill(client);
+        rejecting(client, Optional.of(new Overloaded("busy", Signal.RETRY_AFTER, Optional.of(Duration.ofDays(1)))));
+        client.timer.run(INTERVAL.plusMillis(10));
+        rejecting(client, Optional.empty());
+        hosts(client, 1, 2, 3);
+        client.timer.run(Holds.MAX.multipliedBy(2));
+        assertThat(ports(ask(client))).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void nothingIsAskedAfterTheEnd() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);

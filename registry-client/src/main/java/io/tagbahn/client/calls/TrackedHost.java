@@ -11,6 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A host and what this caller has seen of it; it stays the same object for as long as the host is listed. */
 final class TrackedHost {
 
+    /** No host is left alone for longer at its own word: it may be mistaken, and can say so again. */
+    static final Duration REST_MAX = Duration.ofSeconds(30);
+
     private static final Duration LATENCY_DECAY = Duration.ofSeconds(5);
     /** By how much a call moves on the turn of a host of weight 1. */
     private static final double STEP = 1L << 28;
@@ -270,7 +273,9 @@ final class TrackedHost {
 
     /** It has asked to be left alone. */
     void rest(Duration duration, long nowNanos) {
-        restUntilNanos = nowNanos + duration.toNanos();
+        if (!duration.isNegative()) {
+            restUntilNanos = nowNanos + (duration.compareTo(REST_MAX) < 0 ? duration : REST_MAX).toNanos();
+        }
     }
 
     // ------------------------------------------------------------ comparing; by the roster

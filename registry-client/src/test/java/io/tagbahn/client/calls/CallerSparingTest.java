@@ -190,4 +190,15 @@ final class CallerSparingTest extends CallerFixture {
         time.pass(Duration.ofSeconds(5));
         assertThat(events).anyMatch(CallEvent.Returned.class::isInstance);
     }
+
+    @Test
+    void hostThatNamesEndlessTimeIsCalledAgain() {
+        Caller caller = callerOf(1, CallerConfig.defaults().withThrottle(false));
+        HostRejected never = new HostRejected("full", Optional.of(Duration.ofSeconds(Long.MAX_VALUE)));
+        make(caller, Idempotency.IDEMPOTENT, host -> failing(host, never));
+        assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
+                .isInstanceOf(CallRejected.class);
+        time.pass(TrackedHost.REST_MAX);
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+    }
 }
