@@ -3,6 +3,10 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -124,13 +128,24 @@ public final class Caller implements AutoCloseable {
         Caller caller = new Caller(
                 isClosed -> CallParts.of(target, config, kinds, listener, timer, nanos, random, isClosed), feed, end);
         caller.sweepLater();
-        feed.start(caller::listed);
+        feed.start(caller.new RosterSink());
         return caller;
     }
 
-    private void listed(Collection<Instance> instances, boolean complete) {
-        if (!closed) {
-            parts.roster().listed(instances, complete);
+    /** The way from the feed to the roster. */
+    private final class RosterSink implements HostFeed.Sink {
+        @Override
+        public void listed(Collection<Instance> instances, boolean complete) {
+            if (!closed) {
+                parts.roster().listed(instances, complete);
+            }
+        }
+
+        @Override
+        public void unheard(RegistryException why) {
+            if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
+                parts.roster().outage();
+            }
         }
     }
 

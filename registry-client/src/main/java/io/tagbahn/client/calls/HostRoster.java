@@ -49,6 +49,9 @@ final class HostRoster {
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, the oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
+    private Optional<Long> outageAtNanos = Optional.empty();
+    /** The newest list, where it is complete and came too soon after an outage to take hosts away. */
+    private Optional<List<Instance>> doubted = Optional.empty();
 
     /** A host that was listed. */
     private record Gone(TrackedHost host, long atNanos) {}
@@ -85,7 +88,22 @@ final class HostRoster {
             return;
         }
         emptyAtNanos = Optional.empty();
-        replace(instances, complete, now);
+        boolean refilling = isRefilling(now);
+        doubted = complete && refilling ? Optional.of(List.copyOf(instances)) : Optional.empty();
+        replace(instances, complete && !refilling, now);
+    }
+
+    /**
+     * The registry is out of reach. It may come back knowing only those that have registered again, and the first of them
+     * is not to get all calls: for a while, lists take no host away.
+     */
+    synchronized void outage() {
+        outageAtNanos = Optional.of(nanos.getAsLong());
+    }
+
+    private boolean isRefilling(long now) {
+        return outageAtNanos.isPresent()
+                && now - outageAtNanos.get() < config.spread().keepWhenEmpty().toNanos();
     }
 
     private void replace(Collection<Instance> instances, boolean complete, long now) {
@@ -161,7 +179,11 @@ final class HostRoster {
     synchronized void sweep() {
         long now = nanos.getAsLong();
         Duration keep = config.spread().keepWhenEmpty();
-        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos()) {
+        if (doubted.isPresent() && !isRefilling(now)) {
+            replace(doubted.get(), true, now);
+            doubted = Optional.empty();
+        }
+        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !isRefilling(now)) {
             emptyAtNanos = Optional.empty();
             replace(List.of(), true, now);
         }

@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param here where the caller runs; {@link Locality#UNKNOWN} treats all hosts as equally near
  * @param spillOver whether calls go to hosts farther away where the near ones have no room; without, the nearest take all
  * @param slowStart how long a host that is new, or comes back, takes to get its full share; 0 to 1 h
- * @param keepWhenEmpty how long the hosts known are kept where the registry names none any more; 0 to 1 h
+ * @param keepWhenEmpty how long the hosts known are kept where the registry names none any more, or was out of
+ *     reach and may have forgotten some; 0 to 1 h
  */
 public record SpreadConfig(
         Choice choice, Locality here, boolean spillOver, Duration slowStart, Duration keepWhenEmpty) {

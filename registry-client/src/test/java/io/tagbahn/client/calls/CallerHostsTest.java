@@ -85,4 +85,23 @@ final class CallerHostsTest extends CallerFixture {
         asked.forEach(each -> called.add(each.instance()));
         assertThat(called).containsExactlyInAnyOrderElementsOf(TestingHosts.hosts(2));
     }
+
+    @Test
+    void registryThatComesBackEmptyTakesNoHostAwayUntilAllMayHaveRegisteredAgain() {
+        Caller caller = callerOf(3, CallerConfig.defaults());
+        for (int second = 0; second < 60; second++) {
+            list.unreachable();
+            time.pass(Duration.ofSeconds(1));
+            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        }
+        list.list(List.of());
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        list.list(List.of(TestingHosts.host(7)));
+        time.pass(Duration.ofSeconds(28));
+        assertThat(caller.hosts()).hasSize(4);
+        time.pass(Duration.ofSeconds(3));
+        assertThat(caller.hosts()).extracting(HostView::instance).containsExactly(TestingHosts.host(7));
+        list.list(TestingHosts.hosts(1));
+        assertThat(caller.hosts()).as("the outage is long over").hasSize(1);
+    }
 }

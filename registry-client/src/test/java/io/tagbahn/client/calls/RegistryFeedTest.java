@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.Iri;
@@ -38,17 +39,17 @@ final class RegistryFeedTest {
 
     @BeforeEach
     void start() {
-        node = node();
+        node = node("first", 0);
         registry = RegistryClient.connect(RegistryClientConfig.defaults()
                 .withRegistries("127.0.0.1:" + node.address().getPort())
                 .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
     }
 
-    private Node node() {
+    private Node node(String dataDir, int port) {
         return Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
+                "node.listen", "127.0.0.1:" + port,
                 "cluster.listen", "127.0.0.1:0",
-                "node.data-dir", folder.resolve("node").toString())));
+                "node.data-dir", folder.resolve(dataDir).toString())));
     }
 
     @AfterEach
@@ -124,14 +125,21 @@ final class RegistryFeedTest {
     }
 
     @Test
-    void lastListStandsWhileTheRegistryIsGone() {
+    void lastListStandsWhileTheRegistryIsGoneAndGrowsWhenItIsBackEmpty() {
         registry.register("books", "10.0.0.5:8080");
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             assertThat(address(books)).isEqualTo("10.0.0.5:8080");
+            int port = node.address().getPort();
             node.close();
             for (int i = 0; i < 100; i++) {
                 assertThat(address(books)).isEqualTo("10.0.0.5:8080");
             }
+            node = node("second", port);
+            registry.keepRegistered(TestingHosts.host(6), List.of(), RegistrationListener.NONE);
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(address(books)).startsWith("10.0.0.");
+                assertThat(known(books)).contains("10.0.0.6:8006");
+            });
             assertThat(books.counters().noHosts()).isZero();
         }
     }

@@ -6,6 +6,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Unreachable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -48,6 +49,10 @@ final class TestingHosts implements HostFeed {
 
     void list(Collection<Instance> instances, boolean complete) {
         sinks.forEach(sink -> sink.listed(instances, complete));
+    }
+
+    void unreachable() {
+        sinks.forEach(sink -> sink.unheard(new Unreachable("refused")));
     }
 
     @Override
