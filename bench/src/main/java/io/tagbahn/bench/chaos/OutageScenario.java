@@ -4,6 +4,12 @@ package io.tagbahn.bench.chaos;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.calls.CallCounters;
+import io.tagbahn.client.calls.CallFailure;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseGrant;
@@ -12,7 +18,9 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -22,7 +30,8 @@ import java.util.function.Supplier;
 
 /**
  * All nodes are killed, and started again without what they held, while services look hosts up out of answers that their
- * clients keep: who lacks hosts meanwhile, and what the nodes get to do when they are back.
+ * clients keep, and call them through {@link Caller}s: who lacks hosts meanwhile, and
+ * what the nodes get to do when they are back.
  */
 final class OutageScenario implements Scenario {
 
@@ -42,6 +51,7 @@ final class OutageScenario implements Scenario {
     private static final Duration NORMAL = Duration.ofSeconds(20);
     private static final Duration QUICK_NORMAL = Duration.ofSeconds(8);
     private static final Duration CALL_EVERY = Duration.ofMillis(4);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration FRESH_AIM = Duration.ofSeconds(5);
     private static final Duration FRESH_MAX = Duration.ofMinutes(2);
     private static final int SECONDS_AFTER = 10;
@@ -52,8 +62,13 @@ final class OutageScenario implements Scenario {
         return "outage";
     }
 
-    /** A client, as a service has it, and what it looks up. */
-    private record Asker(RegistryClient client, List<String> tags) {
+    /** A client, as a service has it, what it looks up, and its caller of the hosts of the first tag. */
+    private record Asker(RegistryClient client, List<String> tags, Caller caller) {
+
+        /** A call that does nothing at its host, so that it can fail only for lack of one. */
+        void call() {
+            caller.call(CALL_TIMEOUT, Idempotency.IDEMPOTENT, CalledHost::address);
+        }
 
         TagPeers look(int index) {
             return client.tagDiscover(tags.get(index));
@@ -75,11 +90,12 @@ final class OutageScenario implements Scenario {
         }
     }
 
-    /** Looks hosts up as if for calls to services, all the time. */
+    /** Looks hosts up and calls them, all the time. */
     private static final class Callers implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final AtomicLong calls = new AtomicLong();
         private final AtomicLong withoutHosts = new AtomicLong();
+        private final AtomicLong callsFailed = new AtomicLong();
         private volatile boolean stopped;
 
         Callers(List<Asker> askers, SplittableRandom random) {
@@ -104,6 +120,11 @@ final class OutageScenario implements Scenario {
                 } catch (RegistryException e) {
                     withoutHosts.incrementAndGet();
                 }
+                try {
+                    asker.call();
+                } catch (CallFailure e) {
+                    callsFailed.incrementAndGet();
+                }
                 Waiting.pause(CALL_EVERY);
             }
         }
@@ -127,15 +148,15 @@ final class OutageScenario implements Scenario {
 
     @Override
     public List<Finding> run(ChaosRun run) {
-        List<RegistryClient> clients = new ArrayList<>();
+        Deque<Runnable> closing = new ArrayDeque<>();
         try (ProcessCluster cluster = run.cluster(name(), run.nodesOr(NODES), 3);
                 RegistryClient services =
                         RegistryClient.connect(cluster.config().withLease(lease(cluster.config())))) {
             Fleet fleet = Fleet.register(List.of(services), INSTANCES, TAGS_EACH);
-            List<Asker> askers = askers(run, cluster, fleet, clients);
+            List<Asker> askers = askers(run, cluster, fleet, closing);
             return List.of(measure(run, cluster, services, fleet, askers));
         } finally {
-            clients.forEach(RegistryClient::close);
+            closing.forEach(Runnable::run);
         }
     }
 
@@ -143,7 +164,7 @@ final class OutageScenario implements Scenario {
         return config.lease().withDuration(LEASE);
     }
 
-    private static List<Asker> askers(ChaosRun run, ProcessCluster cluster, Fleet fleet, List<RegistryClient> clients) {
+    private static List<Asker> askers(ChaosRun run, ProcessCluster cluster, Fleet fleet, Deque<Runnable> closing) {
         RegistryClientConfig usual = RegistryClientConfig.defaults();
         RegistryClientConfig config = usual.withRegistries(
                         cluster.nodes().stream().map(ProcessNode::address).toList())
@@ -152,12 +173,14 @@ final class OutageScenario implements Scenario {
         List<Asker> askers = new ArrayList<>();
         for (int i = 0; i < (run.quick() ? QUICK_CLIENTS : CLIENTS); i++) {
             RegistryClient client = RegistryClient.connect(config);
-            clients.add(client);
+            closing.push(client::close);
             List<String> tags = random.ints(TAGS_PER_CLIENT, 0, fleet.tags().size())
                     .mapToObj(fleet.tags()::get)
                     .distinct()
                     .toList();
-            askers.add(new Asker(client, tags));
+            Caller caller = Caller.of(client, CallTarget.tagged(tags.get(0)));
+            closing.push(caller::close);
+            askers.add(new Asker(client, tags, caller));
             tags.forEach(client::tagDiscover);
         }
         return askers;
@@ -278,7 +301,10 @@ final class OutageScenario implements Scenario {
         long stale = askers.stream()
                 .mapToLong(asker -> asker.client().counters().staleAnswers())
                 .sum();
+        List<CallCounters> called =
+                askers.stream().map(asker -> asker.caller().counters()).toList();
         boolean reached = callers.withoutHosts.get() == 0
+                && callers.callsFailed.get() == 0
                 && first <= 2 * normal
                 && back.refreshedNanos - back.registeredNanos <= FRESH_AIM.toNanos();
         return Finding.of(
@@ -289,6 +315,9 @@ final class OutageScenario implements Scenario {
                         .withMillis("outageMillis", outage.toNanos())
                         .with("lookups", callers.calls.get())
                         .with("lookupsWithoutHosts", callers.withoutHosts.get())
+                        .with("calls", called.stream().mapToLong(CallCounters::calls).sum())
+                        .with("callsWithoutHosts", called.stream().mapToLong(CallCounters::noHosts).sum())
+                        .with("callsFailed", callers.callsFailed.get())
                         .with("staleAnswers", stale)
                         .with("normalPerSecond", Math.round(normal))
                         .with("duringPerSecond", Math.round(during))
@@ -297,7 +326,8 @@ final class OutageScenario implements Scenario {
                         .withMillis("backToRegisteredMillis", back.registeredNanos - back.backNanos)
                         .withMillis("registeredToRefreshedMillis", back.refreshedNanos - back.registeredNanos)
                         .withMillis("backToWholeMillis", back.wholeNanos - back.backNanos),
-                "no lookup without hosts; in the first second at most twice the attempts of a usual one; all answers"
+                "no lookup without hosts, no failed call;"
+                        + " in the first second at most twice the attempts of a usual one; all answers"
                         + " asked for anew within " + FRESH_AIM.toSeconds() + " s of the registry taking registrations",
                 reached);
     }
