@@ -234,8 +234,11 @@ final class HostRoster {
         List<List<TrackedHost>> byDistance = Stream.generate(() -> (List<TrackedHost>) new ArrayList<TrackedHost>())
                 .limit(HostSet.TIERS)
                 .toList();
+        // Where those that did better are gone, a bad host is better than none.
+        boolean noneBetter = tracked.values().stream()
+                .allMatch(each -> each.isEjected() || each.instance().weight() == 0);
         for (TrackedHost host : tracked.values()) {
-            if (!host.isEjected() && host.instance().weight() > 0) {
+            if ((noneBetter || !host.isEjected()) && host.instance().weight() > 0) {
                 all.add(host);
                 byDistance.get(host.distance()).add(host);
             }

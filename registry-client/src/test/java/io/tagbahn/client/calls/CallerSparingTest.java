@@ -187,6 +187,10 @@ final class CallerSparingTest extends CallerFixture {
                 .filteredOn(HostView::ejected)
                 .extracting(HostView::instance)
                 .containsExactly(bad);
+        list.list(List.of(bad));
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering))
+                .as("nobody else is left")
+                .isCompletedWithValue("page");
         time.pass(Duration.ofSeconds(5));
         assertThat(events).anyMatch(CallEvent.Returned.class::isInstance);
     }
