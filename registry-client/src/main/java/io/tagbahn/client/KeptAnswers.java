@@ -281,6 +281,10 @@ final class KeptAnswers {
         }
         if (!isOutage(cause)) {
             back(now);
+            Kept<?> refused = byQuestion.get(question);
+            if (refused != null) {
+                refused.doubted = true; // what is handed out from memory was not confirmed
+            }
             return Outcome.of(cause);
         }
         gone |= !(cause instanceof Overloaded || cause instanceof RegistryFault);

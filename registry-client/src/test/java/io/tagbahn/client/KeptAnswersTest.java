@@ -379,6 +379,18 @@ class KeptAnswersTest {
     }
 
     @Test
+    void anAnswerWhoseRefreshIsRefusedIsMarkedAsStale() {
+        SimulatedClient client = client(REMEMBERING);
+        fill(client);
+        rejecting(client, Optional.of(new InvalidArgument("serviceName", "a node is confused")));
+        client.timer.run(INTERVAL.plusMillis(10));
+        assertThat(ask(client).join().freshness().stale()).isTrue();
+        rejecting(client, Optional.empty());
+        client.timer.run(INTERVAL.plusMillis(10));
+        assertThat(ask(client).join().freshness().stale()).isFalse();
+    }
+
+    @Test
     void nothingIsAskedAfterTheEnd() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
