@@ -393,7 +393,13 @@ final class KeptAnswers {
     }
 
     private void forget(Kept<?> kept) {
-        if (kept.underWay.isEmpty() && !kept.evicted) {
+        if (kept.underWay.isEmpty()) {
+            evict(kept);
+        }
+    }
+
+    private void evict(Kept<?> kept) {
+        if (!kept.evicted) {
             byQuestion.remove(kept.question);
             bytes -= kept.bytes;
             kept.evicted = true;
@@ -401,7 +407,9 @@ final class KeptAnswers {
     }
 
     private void weigh(Kept<?> kept, long newBytes) {
-        if (!kept.evicted) {
+        if (newBytes > config.bytesMax()) {
+            evict(kept); // all others would go for it, in vain
+        } else if (!kept.evicted) {
             bytes += newBytes - kept.bytes;
             kept.bytes = newBytes;
             makeRoom();

@@ -214,6 +214,17 @@ class KeptAnswersTest {
     }
 
     @Test
+    void anAnswerThatIsTooLargeToBeKeptDrivesNoOtherOut() {
+        SimulatedClient client = client(ASKING.withMax(1_000, 20_000));
+        fill(client);
+        hosts(client, IntStream.rangeClosed(1, 500).toArray());
+        begin(client, "large");
+        client.timer.run(Duration.ofMillis(10));
+        down(client, true);
+        assertThat(ports(ask(client))).containsExactly(1, 2);
+    }
+
+    @Test
     void theirBytesAreBoundedAsWell() {
         SimulatedClient client = client(ASKING.withMax(1_000, 20_000));
         for (int i = 0; i < 100; i++) {
