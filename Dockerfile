@@ -2,8 +2,13 @@
 #
 # A node, or any other tagbahn command, in a container: docker build -t tagbahn . (or see docker-compose.yml).
 #
-#   docker run tagbahn                         a node by itself
-#   docker run tagbahn discover --name books   any command; the node's own container answers to docker exec as well
+# A node by itself, open to this machine and its containers:
+#
+#   docker run -p 127.0.0.1:21300:21300 -p 127.0.0.1:8500:8500 tagbahn serve --data-dir=/var/lib/tagbahn \
+#       --listen=0.0.0.0:21300 --advertise=127.0.0.1:21300 --set=http.listen=0.0.0.0:8500 --set=access.mode=open
+#
+# Any other command runs likewise, or by docker exec in the node's own container. Without a command, the node ends with
+# what it needs to be told about access.
 #
 # The parts are those that ./tagbahn builds and runs: its distribution, started by its own launcher.
 
@@ -41,10 +46,10 @@ USER tagbahn
 WORKDIR /var/lib/tagbahn
 # The node's id and operators' statuses: what outlives a container.
 VOLUME /var/lib/tagbahn
-# Clients; 21301, TCP and UDP, is for other nodes.
-EXPOSE 21300 21301/tcp 21301/udp
+# Clients, over Thrift and HTTP; 21301, TCP and UDP, is for other nodes.
+EXPOSE 21300 8500 21301/tcp 21301/udp
 # The launcher becomes the JVM: it is process 1 and gets SIGTERM, on which a node leaves its cluster in order. That takes
 # up to cluster.handover + node.drain (35 s): stop with docker stop --time 45.
 # On addresses of others a node starts with TLS and tokens, or where access.mode=open is said (docs/access.md).
 ENTRYPOINT ["tagbahn"]
-CMD ["serve", "--listen", "0.0.0.0:21300", "--data-dir", "/var/lib/tagbahn"]
+CMD ["serve", "--listen", "0.0.0.0:21300", "--set", "http.listen=0.0.0.0:8500", "--data-dir", "/var/lib/tagbahn"]

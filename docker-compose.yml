@@ -7,7 +7,7 @@
 #   docker-compose exec node-2 tagbahn discover --name books
 #   docker-compose stop
 #
-# From the machine itself the nodes answer at 127.0.0.1:21300, :21310 and :21320.
+# From the machine itself the nodes answer at 127.0.0.1:21300, :21310 and :21320, and over HTTP at :8500, :8510 and :8520.
 
 x-service: &service
   image: tagbahn
@@ -45,6 +45,7 @@ services:
       - serve
       - --id=node-1
       - --listen=0.0.0.0:21300
+      - --set=http.listen=0.0.0.0:8500
       - --advertise=node-1:21300
       - --seed=node-2:21300
       - --seed=node-3:21300
@@ -52,10 +53,10 @@ services:
       # Nodes talk to each other unencrypted, at port 21301: nothing but these containers is on their network, and the
       # port is not published. With hosts of others in between, give them keys instead (docs/cluster.md).
       - --set=cluster.plain=true
-      # Open: whoever reaches port 21300 may read and change everything. It is published on this machine's loopback alone.
+      # Open: whoever reaches port 21300 or 8500 may read and change everything. They are published on the loopback alone.
       # On a network of others: tls.cert, tls.key and tokens instead (docs/access.md).
       - --set=access.mode=open
-    ports: ["127.0.0.1:21300:21300"]
+    ports: ["127.0.0.1:21300:21300", "127.0.0.1:8500:8500"]
     volumes: ["node-1:/var/lib/tagbahn"]
 
   node-2:
@@ -65,13 +66,14 @@ services:
       - serve
       - --id=node-2
       - --listen=0.0.0.0:21300
+      - --set=http.listen=0.0.0.0:8500
       - --advertise=node-2:21300
       - --seed=node-1:21300
       - --seed=node-3:21300
       - --data-dir=/var/lib/tagbahn
       - --set=cluster.plain=true
       - --set=access.mode=open
-    ports: ["127.0.0.1:21310:21300"]
+    ports: ["127.0.0.1:21310:21300", "127.0.0.1:8510:8500"]
     volumes: ["node-2:/var/lib/tagbahn"]
 
   node-3:
@@ -81,13 +83,14 @@ services:
       - serve
       - --id=node-3
       - --listen=0.0.0.0:21300
+      - --set=http.listen=0.0.0.0:8500
       - --advertise=node-3:21300
       - --seed=node-1:21300
       - --seed=node-2:21300
       - --data-dir=/var/lib/tagbahn
       - --set=cluster.plain=true
       - --set=access.mode=open
-    ports: ["127.0.0.1:21320:21300"]
+    ports: ["127.0.0.1:21320:21300", "127.0.0.1:8520:8500"]
     volumes: ["node-3:/var/lib/tagbahn"]
 
   # Stands for a service of yours: it registers, keeps its lease, and deregisters when it is stopped. A service in Java

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.cli.ContainerFiles.Service;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.node.ListenAddress;
 import io.tagbahn.server.node.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,8 +107,9 @@ final class ContainersTest {
         assertThat(node.options("data-dir")).containsExactly(DATA);
         assertThat(node.list("volumes")).containsExactly(name + ":" + DATA);
         assertThat(node.list("ports"))
-                .singleElement()
-                .satisfies(port -> assertThat(port).startsWith("127.0.0.1:").endsWith(":21300"));
+                .satisfiesExactly(
+                        port -> assertThat(port).startsWith("127.0.0.1:").endsWith(":21300"),
+                        port -> assertThat(port).startsWith("127.0.0.1:").endsWith(":8500"));
     }
 
     @ParameterizedTest
@@ -123,7 +125,10 @@ final class ContainersTest {
         NodeConfig config = NodeConfig.parse(settings);
         int port = config.listen().port();
         assertThat(config.listen().isWildcard()).isTrue();
-        assertThat(ContainerFiles.last("EXPOSE")).isEqualTo(port + " " + (port + 1) + "/tcp " + (port + 1) + "/udp");
+        ListenAddress http = config.http().listen().orElseThrow();
+        assertThat(http.isWildcard()).isTrue();
+        assertThat(ContainerFiles.last("EXPOSE"))
+                .isEqualTo(port + " " + http.port() + " " + (port + 1) + "/tcp " + (port + 1) + "/udp");
         Duration grace = Duration.parse("PT" + node.text("stop_grace_period"));
         assertThat(grace).isGreaterThan(config.cluster().handover().plus(config.drain()));
     }
