@@ -242,6 +242,18 @@ class AccessTest {
         assertThat(folder.resolve("x")).doesNotExist();
     }
 
+    @Test
+    void nodeDoesNotAnswerHttpToOthersByAccident() {
+        Map<String, String> settings = Map.of(
+                "node.listen", "127.0.0.1:0",
+                "http.listen", "0.0.0.0:0",
+                "node.data-dir", folder.resolve("x").toString());
+        assertThatThrownBy(() -> Node.start(NodeConfig.parse(settings)))
+                .isInstanceOf(InvalidConfig.class)
+                .hasMessageContaining("http.listen")
+                .hasMessageContaining("tls.cert");
+    }
+
     // ------------------------------------------------------------ scopes and limits
 
     @Test

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static io.tagbahn.server.node.TestingWeb.encoded;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.TestingWeb.Answer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tokens at the HTTP port: none, one that is limited to the name "shop" and to books, and one for everything. */
+final class HttpAccessTest {
+
+    private static final String NS = "http://example.org/works#";
+    private static final String NO_TOKEN = "";
+
+    @TempDir
+    private static Path folder;
+
+    private static Node node;
+    private static TestingWeb web;
+    private static String full;
+    private static String limited;
+
+    /** An operation as the OpenAPI document names it, and its status with each of the tokens. */
+    record Call(String operation, String query, String body, int ofNone, int ofLimited, int ofFull) {}
+
+    @BeforeAll
+    static void start() throws IOException {
+        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(first.token());
+        full = first.text().reveal();
+        node = Node.start(NodeConfig.parse(Map.of(
+                "node.listen", "127.0.0.1:0",
+                "node.data-dir", folder.toString(),
+                "lease.default", "1h",
+                "access.mode", "tokens")));
+        web = new TestingWeb(node.httpAddress().orElseThrow());
+        await().until(() -> get("/v1/tokens", full).status() == 200);
+        String asked = "{'scopes':['read','register'],'limits':{'names':['shop'],'concepts':['" + NS + "Book']}}";
+        limited = send("POST", "/v1/tokens", asked, full).json().path("token").asText();
+        try (AccessCaller operator = new AccessCaller(node, full)) {
+            operator.putOntology();
+            operator.register("s", "shop", NS + "Book", NS + "Work");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static HttpRequest.Builder request(String path, String token) {
+        HttpRequest.Builder request = web.request(path).header("tagbahn-criticality", "critical");
+        return token.equals(NO_TOKEN) ? request : request.header("authorization", "Bearer " + token);
+    }
+
+    private static Answer get(String path, String token) {
+        return web.send(request(path, token));
+    }
+
+    private static Answer send(String method, String path, String body, String token) {
+        HttpRequest.Builder request = request(path, token).method(method, TestingWeb.body(body));
+        String type = body.startsWith("{") ? "application/json" : "text/turtle";
+        return web.send(body.isEmpty() ? request : request.header("content-type", type));
+    }
+
+    static List<Call> calls() {
+        String instance = "{'service':'payments','host':'10.0.0.2','port':80}";
+        return List.of(
+                new Call("GET /health/live", "", "", 200, 200, 200),
+                new Call("GET /health/ready", "", "", 200, 200, 200),
+                new Call("GET /v1/status", "", "", 200, 200, 200),
+                new Call("GET /v1/openapi.json", "", "", 200, 200, 200),
+                new Call("GET /v1/members", "", "", 401, 200, 200),
+                new Call("GET /v1/owners", "?tag=payments", "", 401, 200, 200),
+                new Call("GET /v1/entries", "", "", 401, 200, 200),
+                new Call("GET /v1/services", "", "", 401, 200, 200),
+                new Call("GET /v1/services/{name}/instances", "", "", 401, 403, 200),
+                new Call("GET /v1/instances", "", "", 401, 200, 200),
+                new Call("POST /v1/instances", "", instance, 401, 403, 201),
+                new Call("GET /v1/instances/{id}", "", "", 401, 404, 200),
+                new Call("PUT /v1/instances/{id}", "", instance, 401, 403, 200),
+                new Call("DELETE /v1/instances/{id}", "", "", 401, 403, 204),
+                new Call("PUT /v1/instances/{id}/lease", "?generation=1", "", 401, 409, 409),
+                new Call("PUT /v1/instances/{id}/status", "", "{'status':'up'}", 401, 403, 204),
+                new Call("POST /v1/heartbeats", "", "{'leases':[]}", 401, 200, 200),
+                new Call("GET /v1/lookups", "?tag=payments", "", 401, 403, 200),
+                new Call("POST /v1/lookups", "", "{'tags':['payments']}", 401, 403, 200),
+                new Call("GET /v1/matches", "?concept=http://example.org/Money", "", 401, 403, 200),
+                new Call("GET /v1/watch", "?tag=payments", "", 401, 403, 200),
+                new Call("GET /v1/catalog", "", "", 401, 403, 200),
+                new Call("GET /v1/ontologies", "", "", 401, 200, 200),
+                new Call("GET /v1/ontologies/{iri}", "", "", 401, 404, 404),
+                new Call("PUT /v1/ontologies/{iri}", "?dryRun=true", "<urn:x:a> a <urn:x:b> .", 401, 403, 200),
+                new Call("DELETE /v1/ontologies/{iri}", "", "", 401, 403, 404),
+                new Call("GET /v1/sd", "", "", 401, 200, 200),
+                new Call("GET /v1/sd", "?service=payments", "", 401, 403, 200),
+                new Call("GET /v1/tokens", "", "", 401, 403, 200),
+                new Call("POST /v1/tokens", "", "{'scopes':['read']}", 401, 403, 201),
+                new Call("DELETE /v1/tokens/{id}", "", "", 401, 403, 404),
+                new Call("GET /v1/sparql", "?query=ASK%7B%7D", "", 401, 403, 200),
+                new Call("GET /metrics", "", "", 401, 200, 200));
+    }
+
+    @Test
+    void everyOperationOfTheDocumentIsAskedFor() {
+        List<String> documented = new ArrayList<>();
+        web.get("/v1/openapi.json").json().path("paths").properties().forEach(path -> path.getValue()
+                .fieldNames()
+                .forEachRemaining(method -> documented.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        assertThat(documented).isNotEmpty();
+        assertThat(calls()).extracting(Call::operation).containsAll(documented);
+    }
+
+    @ParameterizedTest
+    @MethodSource("calls")
+    void callIsAnsweredAsFarAsItsTokenAllows(Call call) {
+        assertThat(send("PUT", "/v1/instances/p", "{'service':'payments','host':'10.0.0.3','port':80}", full)
+                        .status())
+                .isEqualTo(200);
+        String[] operation = call.operation().split(" ", 2);
+        String path = operation[1].replace("{id}", "p").replace("{name}", "payments").replace("{iri}", encoded("urn:none"));
+
+        assertThat(List.of(NO_TOKEN, limited, full))
+                .extracting(token -> send(operation[0], path + call.query(), call.body(), token).status())
+                .containsExactly(call.ofNone(), call.ofLimited(), call.ofFull());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/v1/watch?tag=shop,200", "/v1/watch?tag=payments,403", "/v1/catalog,403"})
+    void streamBeginsOnlyForWhoMayReadIt(String path, int ofLimited) throws IOException, InterruptedException {
+        assertThat(statusOfStream(path, NO_TOKEN)).isEqualTo(401);
+        assertThat(statusOfStream(path, limited)).isEqualTo(ofLimited);
+        assertThat(statusOfStream(path, full)).isEqualTo(200);
+    }
+
+    private static int statusOfStream(String path, String token) throws IOException, InterruptedException {
+        HttpRequest request = request(path, token).header("accept", "text/event-stream").build();
+        HttpResponse<InputStream> response = web.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+        response.body().close();
+        return response.statusCode();
+    }
+
+    @Test
+    void tokenThatNobodyMadeIsRefused() {
+        assertThat(get("/v1/members", "tgb_aaaaaaaaaa_" + "b".repeat(32)).problem()).isEqualTo("bad-token");
+    }
+}
