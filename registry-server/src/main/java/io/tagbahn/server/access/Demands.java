@@ -9,6 +9,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -126,40 +127,42 @@ public final class Demands {
         return (caller, closure) -> {
             caller.need(Scope.REGISTER);
             if (!caller.isUnlimited()) {
-                checkRegistration(caller, instance, tags, closure, "may not register ");
+                outside(caller, instance, tags, closure).ifPresent(what -> {
+                    throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
+                });
             }
         };
     }
 
     /** @throws io.tagbahn.model.Unauthorized where what is registered is outside a caller's limits */
     public static void touch(Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
-        checkRegistration(
-                caller,
-                stored,
-                entries.stream().map(Tag::parse).toList(),
-                closure,
-                "may not touch instance " + stored.id() + ", which is registered under ");
+        // What it is registered under is not for this caller to read.
+        if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), closure).isPresent()) {
+            throw caller.refusal("may not touch instance " + stored.id() + ": it is limited" + of(caller.limits()));
+        }
     }
 
-    private static void checkRegistration(
-            Principal caller, Instance instance, List<Tag> tags, Supplier<Closure> closure, String may) {
+    /** The first name or tag of a registration that is outside a caller's limits, for people. */
+    private static Optional<String> outside(
+            Principal caller, Instance instance, List<Tag> tags, Supplier<Closure> closure) {
         TokenLimits limits = caller.limits();
         String name = instance.serviceName().value();
         if (limits.isOfNames() && !Reach.holdsName(limits, name)) {
-            throw caller.refusal(may + "'" + shown(name) + "': it is limited" + of(limits));
+            return Optional.of("'" + shown(name) + "'");
         }
         Reach reach = new Reach(limits, closure.get());
         Tag asTag = Tag.parse(name);
         if (!(asTag instanceof ServiceName) && limits.isOfTags() && !reach.holds(asTag)) {
-            throw caller.refusal(may + "'" + shown(name) + "', which is a tag as well: it is limited" + of(limits));
+            return Optional.of("'" + shown(name) + "', which is a tag as well");
         }
         for (Tag tag : tags) {
             boolean isName = tag instanceof ServiceName;
             boolean isLimited = isName ? !limits.isNone() : limits.isOfTags();
             if (isLimited && !tag.equals(instance.serviceName()) && !reach.holds(tag)) {
-                throw caller.refusal(may + shown(tag.spelling()) + ": it is limited" + of(limits));
+                return Optional.of(shown(tag.spelling()));
             }
         }
+        return Optional.empty();
     }
 
     /** Whether a caller may see an entry, under one of its tags or names, in a listing. */

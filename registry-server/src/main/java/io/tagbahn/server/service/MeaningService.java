@@ -6,6 +6,7 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.FoundMatches;
 import io.tagbahn.server.store.Peer;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The front door of a node for what tags mean, beside {@link RegistryService}, through which every call is admitted. */
@@ -42,7 +42,7 @@ public final class MeaningService {
                 CallGate.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> cluster.get()
                         .match(query, deadlineNanos)
-                        .thenApply(found -> ordered(found, near, tag -> gate.mayRead(caller, tag))));
+                        .thenApply(found -> ordered(found, near, gate, caller)));
     }
 
     /** What the ontologies in force on this node come to, for those who may read everything. */
@@ -54,11 +54,11 @@ public final class MeaningService {
                         cluster.get().meaning().closure()));
     }
 
-    /** @param mayRead asked of each tag: a broader one that matches may be outside of what a caller is limited to */
-    static FoundByMeaning ordered(FoundMatches found, Optional<Locality> near, Predicate<String> mayRead) {
+    /** What the caller may read of it: a broader tag that matches may be outside of its limits. */
+    static FoundByMeaning ordered(FoundMatches found, Optional<Locality> near, CallGate gate, Principal caller) {
         List<FoundByMeaning.Found> matches = new ArrayList<>(found.found().size());
         for (FoundMatches.Found each : found.found()) {
-            if (!mayRead.test(each.match().tag())) {
+            if (!gate.mayRead(caller, each.match().tag())) {
                 continue;
             }
             List<Peer> peers = each.peers();
@@ -69,6 +69,8 @@ public final class MeaningService {
             }
             matches.add(new FoundByMeaning.Found(each.match(), peers));
         }
-        return new FoundByMeaning(matches, found.ontologyVersion(), found.degraded(), found.diagnostics());
+        // They name tags that nearly match, wherever those lie.
+        List<String> diagnostics = caller.isUnlimited() ? found.diagnostics() : List.of();
+        return new FoundByMeaning(matches, found.ontologyVersion(), found.degraded(), diagnostics);
     }
 }

@@ -28,7 +28,8 @@ final class PageInProgress implements Predicate<String> {
     public boolean test(String entry) {
         if (!visible.test(entry)) {
             more = ++hidden > RegistryService.HIDDEN_PER_PAGE_MAX;
-            if (!more) {
+            // A cursor can be read: it names a hidden entry only where there is no other way to get on.
+            if (!more && names.isEmpty()) {
                 last = Optional.of(entry);
             }
             return !more;
@@ -40,6 +41,11 @@ final class PageInProgress implements Predicate<String> {
             last = Optional.of(entry);
         }
         return !more;
+    }
+
+    /** Whether all entries so far were hidden, and it takes further ones. */
+    boolean awaitsItsFirst() {
+        return names.isEmpty() && !more;
     }
 
     NamesPage end(boolean moreElsewhere, boolean degraded) {

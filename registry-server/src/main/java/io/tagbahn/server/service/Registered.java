@@ -8,6 +8,7 @@ import io.tagbahn.peer.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A registration as its homes know it.
@@ -34,12 +35,13 @@ public record Registered(
         tags = List.copyOf(tags);
     }
 
-    static Registered of(Change.RecordCopy record) {
+    /** @param mayRead asked of each tag; the others are left out */
+    static Registered of(Change.RecordCopy record, Predicate<String> mayRead) {
         String name = record.instance().serviceName().value();
         boolean said = record.word().status() != InstanceStatus.UP;
         return new Registered(
                 record.instance(),
-                record.entries().stream().filter(entry -> !entry.equals(name)).toList(),
+                record.entries().stream().filter(entry -> !entry.equals(name) && mayRead.test(entry)).toList(),
                 record.generation(),
                 Duration.ofMillis(record.leaseMillis()),
                 Duration.ofMillis(record.leftMillis()),

@@ -54,7 +54,7 @@ public final class RegistrationsService {
                     .thenApply(found -> new RegistrationsPage(
                             found.records().stream()
                                     .filter(record -> maySee(caller, record))
-                                    .map(Registered::of)
+                                    .map(seen -> shownTo(caller, seen))
                                     .toList(),
                             found.next().map(next -> new RegistrationsCursor(next).text()),
                             found.degraded()));
@@ -74,8 +74,12 @@ public final class RegistrationsService {
                 (deadlineNanos, caller) -> cluster.get()
                         .record(id, deadlineNanos)
                         .thenApply(record -> record.filter(found -> maySee(caller, found))
-                                .map(Registered::of)
+                                .map(seen -> shownTo(caller, seen))
                                 .orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
+    }
+
+    private Registered shownTo(Principal caller, Change.RecordCopy record) {
+        return Registered.of(record, tag -> gate.mayRead(caller, tag));
     }
 
     /** An instance is seen by whoever may read its name or one of its tags. */

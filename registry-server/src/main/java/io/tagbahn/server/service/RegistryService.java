@@ -33,6 +33,7 @@ import io.tagbahn.server.access.Demand;
 import io.tagbahn.server.access.Demands;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.EntryPage;
 import io.tagbahn.server.cluster.LocalReplica;
 import io.tagbahn.server.cluster.Written;
 import io.tagbahn.server.store.Peer;
@@ -74,6 +75,9 @@ public final class RegistryService {
 
     /** Entries that a limited caller may not see, after which a page ends. */
     static final int HIDDEN_PER_PAGE_MAX = 10_000;
+
+    /** Entries that other nodes are asked for at once for a limited caller, however short its page. */
+    private static final int ENTRIES_SIFTED_MIN = 1_000;
 
     private static final int WITHHELD = -1;
 
@@ -417,16 +421,28 @@ public final class RegistryService {
                 replica.visitEntries(query.prefix(), after, page);
                 return answer(page.end(false, replica.isHolding()));
             }
-            return cluster.get()
-                    .list(query.prefix(), after, limit, deadlineNanos)
-                    .thenApply(found -> {
-                        for (String entry : found.entries()) {
-                            if (!page.test(entry)) {
-                                break;
-                            }
-                        }
-                        return page.end(found.more(), found.degraded());
-                    });
+            int batch = caller.isUnlimited() ? limit : Math.max(limit, ENTRIES_SIFTED_MIN);
+            return filled(page, after, false, from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
+        });
+    }
+
+    /** Reads on past hidden entries, so that the cursor of the page names one that its reader may see. */
+    private static CompletionStage<NamesPage> filled(
+            PageInProgress page,
+            Optional<String> after,
+            boolean degradedSoFar,
+            Function<Optional<String>, CompletionStage<EntryPage>> entries) {
+        return entries.apply(after).thenCompose(found -> {
+            List<String> read = found.entries();
+            for (String entry : read) {
+                if (!page.test(entry)) {
+                    break;
+                }
+            }
+            boolean degraded = degradedSoFar || found.degraded();
+            return found.more() && !read.isEmpty() && page.awaitsItsFirst()
+                    ? filled(page, Optional.of(read.get(read.size() - 1)), degraded, entries)
+                    : answer(page.end(found.more(), degraded));
         });
     }
 

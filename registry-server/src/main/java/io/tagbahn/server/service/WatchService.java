@@ -9,6 +9,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Demand;
 import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.CatalogReader;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.store.Peer;
@@ -26,7 +27,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The front door of a node for those who follow changes, beside {@link RegistryService}, which admits every call. */
@@ -164,13 +164,13 @@ public final class WatchService {
                             return new Told(
                                     told.token(),
                                     Optional.empty(),
-                                    told.answer().map(answer -> meant(answer, near, tag -> gate.mayRead(caller, tag))));
+                                    told.answer().map(answer -> meant(answer, near, caller)));
                         }));
     }
 
-    private static FoundByMeaning meant(WatchAnswer answer, Optional<Locality> near, Predicate<String> mayRead) {
+    private FoundByMeaning meant(WatchAnswer answer, Optional<Locality> near, Principal caller) {
         if (answer instanceof WatchAnswer.Matched matched) {
-            return MeaningService.ordered(matched.found(), near, mayRead);
+            return MeaningService.ordered(matched.found(), near, gate, caller);
         }
         throw new IllegalArgumentException("no answer by meaning: " + answer);
     }

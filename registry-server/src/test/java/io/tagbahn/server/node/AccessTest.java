@@ -21,6 +21,7 @@ import io.tagbahn.thrift.RegisterMode;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.Registry;
 import io.tagbahn.thrift.Scope;
+import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.TokenInfo;
 import io.tagbahn.thrift.TokenLimits;
 import io.tagbahn.thrift.TokenQuery;
@@ -33,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -434,6 +436,7 @@ class AccessTest {
         NewToken made = operator.create(Scope.READ, Scope.REGISTER);
         assertThat(made.getWarnings()).isEmpty();
         assertThat(caller(b, made.getToken()).names()).isEmpty();
+        assertCursorNamesNothingHidden(operator, b);
         NewToken kept = operator.create(Scope.READ);
         nodes().kill("b");
         // What "b" misses it hears of when it is back, and what it knew it knows.
@@ -445,6 +448,22 @@ class AccessTest {
         // One that is handed in at "b" holds at "a".
         AccessCaller late = caller(a, bootstrap("b"));
         await().atMost(Duration.ofSeconds(10)).until(() -> holds(late));
+    }
+
+    private void assertCursorNamesNothingHidden(AccessCaller operator, Node node) {
+        operator.register("i", "hidden", "m1", "m2-hidden", "m3");
+        TokenQuery token =
+                new TokenQuery(List.of(Scope.READ)).setLimits(new TokenLimits().setNames(List.of("m1", "m3")));
+        AccessCaller limited = caller(node, operator.create(token).getToken());
+        await().until(() -> limited.names().equals(List.of("m1", "m3")));
+        String cursor = limited.calls.call(
+                "serviceNames",
+                new Discovery.serviceNames_args(new ServiceNamesQuery().setLimit(1).setContext(limited.context())),
+                Discovery.serviceNames_result::new,
+                result -> result.getSuccess().getNextCursor());
+        assertThat(Base64.getUrlDecoder().decode(cursor.substring("1.".length())))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("m1");
     }
 
     @Test

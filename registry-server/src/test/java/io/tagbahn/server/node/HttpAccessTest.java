@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens at the HTTP port: none, one that is limited to the name "shop" and to books, and one for everything. */
 final class HttpAccessTest {
@@ -159,6 +161,34 @@ final class HttpAccessTest {
         HttpResponse<InputStream> response = web.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
         response.body().close();
         return response.statusCode();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/v1/instances",
+                "/v1/instances/s",
+                "/v1/entries",
+                "/v1/matches?mode=cover&concept=http://example.org/works%23Novel",
+                // Nothing matches these, and broader tags nearly do.
+                "/v1/matches?concept=http://example.org/works%23Novel",
+                "/v1/watch?concept=http://example.org/works%23Novel"
+            })
+    void tagOutsideTheLimitsIsNotTold(String path) {
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(get(path, full).response().body()).contains(NS + "Work"));
+        Answer answer = get(path, limited);
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.response().body()).doesNotContain(NS + "Work");
+    }
+
+    @Test
+    void tagOutsideTheLimitsIsGivenAwayByNoFilterAndNoRefusal() {
+        assertThat(get("/v1/instances?tag=" + encoded(NS + "Book"), limited).json().get("instances")).hasSize(1);
+        assertThat(get("/v1/instances?tag=" + encoded(NS + "Work"), limited).json().get("instances")).isEmpty();
+        Answer refused = send("DELETE", "/v1/instances/s", "", limited);
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.response().body()).doesNotContain(NS + "Work");
     }
 
     @Test
