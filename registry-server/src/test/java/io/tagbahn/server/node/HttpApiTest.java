@@ -198,6 +198,14 @@ final class HttpApiTest {
     }
 
     @Test
+    void listingIsFilteredByATagInAnySpelling() {
+        register("a", "s", ",'tags':['<urn:s> <urn:p> <urn:o>']");
+
+        assertThat(ids(list("/v1/instances?tag=" + encoded("<urn:s>   <urn:p> <urn:o>")))).containsExactly("a");
+        assertThat(web.get("/v1/instances?tag=" + encoded("<urn:s> <urn:p")).status()).isEqualTo(400);
+    }
+
+    @Test
     void whoeverRenewsAnEarlierRegistrationIsToldTheNewest() {
         long earlier = register("a", "s", "").json().get("generation").asLong();
         long newest = register("a", "s", "").json().get("generation").asLong();

@@ -8,6 +8,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.service.FoundPeers;
 import io.tagbahn.server.service.PeersByTag;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** Instances and their leases: registering, finding, looking at, taking out. */
 final class InstanceRoutes {
@@ -160,7 +162,7 @@ final class InstanceRoutes {
     private CompletionStage<Reply> instances(HttpCall call) {
         Filter filter = Filter.of(call);
         Optional<String> service = call.parameter("service");
-        Set<String> tags = Set.copyOf(call.parameters("tag"));
+        Set<String> tags = call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
         return registrations
                 .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
                 .thenApply(page -> Reply.json(json -> {
@@ -170,6 +172,14 @@ final class InstanceRoutes {
                     json.writeBooleanField("degraded", page.degraded());
                     json.writeEndObject();
                 }));
+    }
+
+    private static String canonical(String tag) {
+        try {
+            return Tag.parse(tag).spelling();
+        } catch (InvalidArgument e) {
+            throw e.at("tag");
+        }
     }
 
     private static List<Registered> kept(
