@@ -53,6 +53,11 @@ public final class Principal {
         return limits.isNone();
     }
 
+    /** Whether it has shown a token that may operate. */
+    public boolean isOperator() {
+        return token != null && has(Scope.OPERATE);
+    }
+
     boolean isNobody() {
         return scopes.isEmpty();
     }

@@ -144,8 +144,9 @@ public final class Node implements AutoCloseable {
                     config.limits().service(),
                     sources.ticker(),
                     access.access());
-            service.audit(opened.add(
-                    new AuditFile(directory.file("audit.log"), AuditFile.BYTES_USUAL, AuditFile.FILES_USUAL)));
+            AuditFile audit = opened.add(
+                    new AuditFile(directory.file("audit.log"), AuditFile.BYTES_USUAL, AuditFile.FILES_USUAL));
+            service.audit(audit);
             this.door = new FrontDoor(
                     config.admission(),
                     joined::othersHaveRoom,
@@ -187,7 +188,7 @@ public final class Node implements AutoCloseable {
             new ClusterEntry(basis, advertised, loops, tracing, joined, evicted, opened)
                     .enter(joining, replica, meaning);
             this.dns = config.dns().map(terms -> opened.add(dns(terms, config, sources)));
-            access.start();
+            access.start(id, audit);
             service.phase(Phase.READY);
             log.info("node {} is ready at {}, reached at {}", id, server.address(), advertised);
         } catch (RuntimeException e) {

@@ -12,10 +12,13 @@ import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.TlsFiles;
 import io.tagbahn.server.service.AccessService;
+import io.tagbahn.server.service.Audit;
+import io.tagbahn.server.service.AuditEntry;
 import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.service.ServiceLimits;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +94,8 @@ final class NodeAccess implements AutoCloseable {
     }
 
     /** Begins to look for tokens that are handed in at this machine, and for new certificates. */
-    void start() {
-        keeper.start(this::take);
+    void start(String node, Audit audit) {
+        keeper.start(handed -> take(handed, node, audit));
         if (access.mode() == AccessMode.OPEN) {
             log.info("access is open: whoever reaches {} may read and change everything", config.listen());
         } else if (tokens.present().size() == 0) {
@@ -102,7 +105,9 @@ final class NodeAccess implements AutoCloseable {
         }
     }
 
-    private boolean take(List<Token> handed) {
+    private boolean take(List<Token> handed, String node, Audit audit) {
+        // Files that stay are handed in again at each look.
+        List<Token> fresh = handed.stream().filter(token -> !isKnown(token)).toList();
         long deadlineNanos =
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
         spread().spread(handed, deadlineNanos).whenComplete((missing, error) -> {
@@ -110,8 +115,25 @@ final class NodeAccess implements AutoCloseable {
                 log.warn("tokens that were handed in do not hold everywhere yet: {}", error.toString());
             }
         });
-        return handed.stream()
-                .allMatch(token -> tokens.present().token(token.id()).isPresent());
+        fresh.stream().filter(this::isKnown).forEach(token -> audit.note(takenIn(token, node)));
+        return handed.stream().allMatch(this::isKnown);
+    }
+
+    private boolean isKnown(Token token) {
+        return tokens.present().token(token.id()).isPresent();
+    }
+
+    private AuditEntry takenIn(Token token, String node) {
+        return new AuditEntry(
+                sources.clock().instant(),
+                node,
+                "bootstrapToken",
+                "bootstrap",
+                Optional.empty(),
+                Optional.empty(),
+                Map.of("token", token.id(), "scopes", token.info().scopes().toString()),
+                "done",
+                Optional.empty());
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param node that was asked
  * @param operation as the API calls it
  * @param who the id of the token that was shown; {@code open} where none is needed, {@code anonymous} where none was
- *     shown, {@code unknown} where it is none that holds
+ *     shown, {@code unknown} where it is none that holds, {@code bootstrap} for who writes to the data directory
  * @param caller the name that the caller gives itself, which nobody has checked
  * @param from the address that the call came from
  * @param what was to be done, by the names of its parts

@@ -200,6 +200,15 @@ final class CallGate {
         return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     }
 
+    /** Whether a call shows a token that holds and may operate. */
+    boolean isOfOperator(CallContext context) {
+        try {
+            return caller(context).isOperator();
+        } catch (Unauthorized | NotReady e) {
+            return false; // the call is refused for that
+        }
+    }
+
     private String who(CallContext context) {
         try {
             return access.caller(context.token()).id();

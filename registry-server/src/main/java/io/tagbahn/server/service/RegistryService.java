@@ -185,7 +185,7 @@ public final class RegistryService {
      * @return fails with {@link StaleGeneration}, {@link InvalidArgument}
      */
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
-        return gate.write(
+        CompletionStage<Void> done = gate.write(
                 context,
                 Demands.DEREGISTER,
                 (deadlineNanos, caller) -> touching(caller, lease.instanceId(), deadlineNanos, known -> {
@@ -195,6 +195,10 @@ public final class RegistryService {
                             ? CompletableFuture.completedFuture(null)
                             : cluster.get().coordinator().deregister(lease, deadlineNanos);
                 }));
+        // A service that takes its leave names the generation that it holds.
+        return lease.generation() == 0 || gate.isOfOperator(context)
+                ? gate.audited("deregister", Map.of("instance", lease.instanceId().value()), context, done)
+                : done;
     }
 
     /** Goes on with a change where what is registered under the id, if anything, is within the caller's limits. */

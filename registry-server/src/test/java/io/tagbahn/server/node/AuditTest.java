@@ -4,12 +4,14 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.server.access.Token;
 import io.tagbahn.server.service.AuditEntry;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +71,8 @@ class AuditTest {
             caller.putOntology(new PutOntologyQuery(WORKS, ByteBuffer.wrap(DOCUMENT), "text/turtle"));
             assertThatThrownBy(() -> caller.putOntology(WORKS, "not turtle")).isInstanceOf(InvalidArgument.class);
             caller.removeOntology(WORKS);
+            caller.deregister("own", caller.register(instance("own", "books", "10.0.0.2", 80)).getGeneration());
+            caller.deregister("i1", 0);
         }
 
         List<JsonNode> written = written();
@@ -79,7 +84,8 @@ class AuditTest {
                         "setStatus NotFound",
                         "putOntology done",
                         "putOntology InvalidArgument",
-                        "removeOntology done");
+                        "removeOntology done",
+                        "deregister done");
         JsonNode drained = written.get(0);
         assertThat(drained.get("who").asText()).isEqualTo("open");
         assertThat(drained.get("caller").asText()).isEqualTo("deploy");
@@ -90,6 +96,25 @@ class AuditTest {
         assertThat(Instant.parse(drained.get("time").asText())).isAfter(Instant.EPOCH);
         assertThat(written.get(1).get("error").asText()).isNotEmpty();
         assertThat(written.get(2).get("bytes").asText()).isEqualTo(String.valueOf(DOCUMENT.length));
+        assertThat(written.get(5).get("instance").asText()).isEqualTo("i1");
+    }
+
+    @Test
+    void firstTokenIsWrittenDownAndSoIsWhatItDeregisters() throws IOException {
+        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(first.token());
+        try (Node node = Node.start(NodeConfig.parse(Map.of(
+                        "node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+                AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
+            await().until(() -> Files.exists(folder.resolve("audit.log")));
+            operator.deregister("i1", operator.register("i1", "books").getGeneration());
+        }
+
+        List<JsonNode> written = written();
+        assertThat(written)
+                .extracting(entry -> entry.get("operation").asText() + " by " + entry.get("who").asText())
+                .containsExactly("bootstrapToken by bootstrap", "deregister by " + first.token().id());
+        assertThat(written.get(0).get("token").asText()).isEqualTo(first.token().id());
     }
 
     @Test
