@@ -182,6 +182,16 @@ test('a concept is the root of what is drawn, and what is the same is led to dir
   assert.deepEqual(await page.locator('.line-part > text').allTextContents(), ['the same']);
 });
 
+test('an instance that fails its check is shown with the reason', async () => {
+  await node.register('sick', { service: 'ailing', host: '127.0.0.1', port: 1, check: { kind: 'tcp', intervalMillis: 500, down: 1 } });
+  await go('#/services?service=ailing');
+  await page.getByText('its check fails: the connection is refused').waitFor();
+  await page.getByRole('button', { name: 'sick' }).click();
+  await page.getByRole('dialog', { name: 'sick' }).locator('.pill.failing').waitFor();
+  await page.keyboard.press('Escape');
+  await node.call('DELETE', '/v1/instances/sick');
+});
+
 test('an instance that is drained in the console is gone from DNS, HTTP, SPARQL, targets and Thrift at once, and comes back', async () => {
   await node.register('drained/1', { service: 'drained' });
   assert.deepEqual(await everywhere('drained'), [1, 1, 1, 1, 1]);

@@ -10,7 +10,7 @@ import { Trouble, confirm, dialog, link } from './ui.js';
  * @typedef {{ id: string, service: string, host: string, port: number, namedPorts?: Record<string, number>,
  *   locality?: { node?: string, zone?: string, region?: string }, weight: number, metadata?: Record<string, string>, status: string }} Instance
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
- *   leaseMillis: number, leaseLeftMillis: number }} Registration
+ *   leaseMillis: number, leaseLeftMillis: number, health?: string, healthReason?: string }} Registration
  */
 
 const AGAIN_MILLIS = 3_000;
@@ -78,7 +78,8 @@ function told(found) {
     ['Status', [pill(found.status), found.operatorStatus
       ? h('span', null, ` an operator says ${found.operatorStatus.toLowerCase().replaceAll('_', ' ')}`, found.operatorReason ? [': ', said(found.operatorReason)] : null,
         `; it says ${found.ownStatus.toLowerCase().replaceAll('_', ' ')} of itself`)
-      : ' as it says itself']],
+      : found.health === 'FAILING' ? ' as its check fails' : ' as it says itself']],
+    ['Health', found.health ? [pill(found.health), ' ', said(found.healthReason ?? '')] : ['not checked']],
     ['Address', [said(found.host.includes(':') ? `[${found.host}]:${found.port}` : found.host + ':' + found.port, 'code')]],
     ['Lease', [h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'left of the lease'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
     ['Place', [said(place || 'none named')]],

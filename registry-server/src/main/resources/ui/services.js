@@ -84,7 +84,7 @@ function instances(service, filter, prefix, signal) {
   const filters = service !== '' || filter.status !== '' || filter.zone !== '';
   const table = new Table('Instances', [
     { head: 'Instance', cell: (/** @type {Registration} */ each) => h('button', { type: 'button', class: 'link', click: () => void details(each.id, signal, () => paged.refresh()) }, said(each.id)), mark: () => '' },
-    { head: 'Status', cell: each => state(each), mark: each => each.status + each.operatorReason },
+    { head: 'Status', cell: each => state(each), mark: each => each.status + each.operatorReason + each.operatorStatus + each.healthReason },
     { head: 'Address', cell: each => said(each.host.includes(':') ? `[${each.host}]:${each.port}` : each.host + ':' + each.port, 'code') },
     { head: 'Lease left', cell: each => duration(Math.max(0, each.leaseLeftMillis)) },
     { head: 'Zone', cell: each => said(each.locality?.zone ?? '–') },
@@ -108,7 +108,8 @@ function instances(service, filter, prefix, signal) {
 
 /** @param {Registration} each */
 function state(each) {
-  return [pill(each.status), each.operatorStatus ? h('small', null, ' by an operator', each.operatorReason ? [': ', said(each.operatorReason)] : null) : null];
+  return [pill(each.status), each.operatorStatus ? h('small', null, ' by an operator', each.operatorReason ? [': ', said(each.operatorReason)] : null) : null,
+    each.health === 'FAILING' ? h('small', null, ' its check fails: ', said(each.healthReason ?? '')) : null];
 }
 
 /**

@@ -62,6 +62,7 @@ sealed interface Described {
                 Terms.OWN_STATUS,
                 Terms.OPERATOR_STATUS,
                 Terms.OPERATOR_REASON,
+                Terms.HEALTH_REASON,
                 Terms.GENERATION,
                 Terms.LEASE_SECONDS,
                 Terms.LEASE_ENDS,
@@ -88,6 +89,7 @@ sealed interface Described {
             sink.take(node, Terms.OWN_STATUS, Terms.of(instance.status()));
             registered.operatorStatus().ifPresent(status -> sink.take(node, Terms.OPERATOR_STATUS, Terms.of(status)));
             registered.operatorReason().ifPresent(reason -> sink.take(node, Terms.OPERATOR_REASON, Terms.text(reason)));
+            registered.failing().ifPresent(reason -> sink.take(node, Terms.HEALTH_REASON, Terms.text(reason)));
             sink.take(node, Terms.GENERATION, Terms.integer(registered.generation()));
             sink.take(node, Terms.LEASE_SECONDS, seconds(registered.lease()));
             sink.take(node, Terms.LEASE_ENDS, time(readAt.plus(registered.left())));

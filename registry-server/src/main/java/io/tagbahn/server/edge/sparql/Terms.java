@@ -46,6 +46,7 @@ final class Terms {
     static final Node OWN_STATUS = term("ownStatus");
     static final Node OPERATOR_STATUS = term("operatorStatus");
     static final Node OPERATOR_REASON = term("operatorReason");
+    static final Node HEALTH_REASON = term("healthReason");
     static final Node GENERATION = term("generation");
     static final Node LEASE_SECONDS = term("leaseSeconds");
     static final Node LEASE_ENDS = term("leaseEnds");
