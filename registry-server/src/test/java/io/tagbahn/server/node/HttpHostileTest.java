@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class HttpHostileTest {
 
     private static final String HOST = "host: localhost\r\n";
     private static final int FUZZ_REQUESTS = Integer.getInteger("fuzz.requests", 400);
+    private static final int FUZZ_REQUESTS_PER_CHECK = 25;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3}) ");
 
     @TempDir
@@ -316,6 +318,14 @@ final class HttpHostileTest {
                 assertThat(first).as("seed %d, request %d", seed, i).isIn(-1, (int) 'H');
             } catch (SocketTimeoutException | SocketException e) {
                 assertThat(e).isNotNull(); // it waits for the rest, or has closed
+            }
+            if (i % FUZZ_REQUESTS_PER_CHECK == 0) {
+                // Connections that the node has not yet seen closed may use up all that it allows.
+                await("health with seed " + seed + " after request " + i)
+                        .pollDelay(Duration.ZERO)
+                        .ignoreException(SocketException.class)
+                        .untilAsserted(() -> assertThat(statuses(answerTo("GET /health/ready HTTP/1.0\r\n\r\n")))
+                                .containsExactly(200));
             }
         }
         await().until(() -> counted("http.connections-open") == 0);
