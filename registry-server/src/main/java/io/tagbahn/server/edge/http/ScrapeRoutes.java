@@ -8,6 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.service.Registered;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
@@ -67,11 +68,14 @@ final class ScrapeRoutes {
             throw new InvalidArgument("tag", "either a service or tags are looked for");
         }
         if (service.isPresent()) {
-            return orNone(
-                    registry.discover(service.get(), call.context()).thenApply(found -> instances(found.peers())));
+            return orNone(registry.discover(service.get(), call.context()).thenApply(found -> {
+                checkWhole(found.degraded());
+                return instances(found.peers());
+            }));
         }
         if (!tags.isEmpty()) {
             return orNone(registry.tagDiscover(tags, call.context()).thenApply(found -> {
+                checkWhole(found.degraded());
                 Map<String, Instance> byId = new LinkedHashMap<>();
                 found.peers()
                         .values()
@@ -85,6 +89,13 @@ final class ScrapeRoutes {
 
     private static List<Instance> instances(List<Peer> peers) {
         return peers.stream().map(Peer::instance).toList();
+    }
+
+    /** The format can't say that targets may be missing, and Prometheus would drop them. */
+    private static void checkWhole(boolean degraded) {
+        if (degraded) {
+            throw new NotReady("the targets may be incomplete or stale at the moment", Optional.empty());
+        }
     }
 
     /** Nothing to scrape is an answer: with an error, Prometheus would keep to what it knew. */
@@ -101,12 +112,17 @@ final class ScrapeRoutes {
     private CompletionStage<List<Instance>> all(
             Optional<String> cursor, int pagesLeft, List<Instance> soFar, CallContext context) {
         return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
+            checkWhole(page.degraded());
+            if (page.nextCursor().isPresent() && pagesLeft == 1) {
+                throw new InvalidArgument(
+                        "service", "there are too many registrations for one answer: ask for a service or for tags");
+            }
             for (Registered each : page.registrations()) {
                 if (each.status() == InstanceStatus.UP) {
                     soFar.add(each.instance());
                 }
             }
-            return page.nextCursor().isEmpty() || pagesLeft == 1
+            return page.nextCursor().isEmpty()
                     ? CompletableFuture.completedFuture(soFar)
                     : all(page.nextCursor(), pagesLeft - 1, soFar, context);
         });
