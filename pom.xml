@@ -58,6 +58,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <thrift.version>0.25.0</thrift.version>
     <thrift-compiler.version>0.23.0.0</thrift-compiler.version>
+    <zipkin.version>3.6.0</zipkin.version>
 
     <!-- Warnings that only newer compilers know, and that we don't want; see the profile below. -->
     <lint.newer/>
@@ -116,6 +117,12 @@
         <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Spans as Zipkin reads them. It depends on nothing. -->
+      <dependency>
+        <groupId>io.zipkin.zipkin2</groupId>
+        <artifactId>zipkin</artifactId>
+        <version>${zipkin.version}</version>
       </dependency>
       <!-- What collectors of traces read: tests only. -->
       <dependency>

@@ -15,7 +15,7 @@ final class TraceConfig {
                     "trace.endpoint",
                     "off",
                     "The address of a collector of traces that takes OTLP over HTTP, as `http://127.0.0.1:4318/v1/traces`;"
-                            + " `off` traces nothing."),
+                            + " or of a Zipkin, which ends in `/api/v2/spans`; `off` traces nothing."),
             Setting.count(
                     "trace.calls-per-million",
                     0,

@@ -6,7 +6,8 @@ import java.net.URI;
 /**
  * Where traces go, and how many.
  *
- * @param endpoint of a collector that takes OTLP over HTTP, such as {@code http://127.0.0.1:4318/v1/traces}
+ * @param endpoint of a collector that takes OTLP over HTTP, such as {@code http://127.0.0.1:4318/v1/traces};
+ *     or of a Zipkin, which is known by its path, {@code /api/v2/spans}
  * @param share of the calls that come without a trace of their own which are recorded, 0 to 1
  * @param spansQueuedMax spans that wait to be sent; further ones are dropped
  */
@@ -20,4 +21,6 @@ public record TraceTerms(URI endpoint, double share, int spansQueuedMax) {
             throw new IllegalArgumentException("spansQueuedMax " + spansQueuedMax + " < 1");
         }
     }
+
+boolean isZipkin() { return endpoint.getPath().endsWith("/api/v2/spans"); }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.trace;
 
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tracing implements AutoCloseable {
 
-    private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
+    static final String SERVICE = "tagbahn";
+
+private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
     private static final int BATCH_MAX = 512;
     private static final String TRACE_PARENT = "traceparent";
@@ -49,13 +53,10 @@ public final class Tracing implements AutoCloseable {
     /** @param node the id of this node, and its version */
     public Tracing(TraceTerms terms, String node, String version) {
         this.node = node;
-        OtlpHttpSpanExporter exporter = OtlpHttpSpanExporter.builder()
-                .setEndpoint(terms.endpoint().toString())
-                .setTimeout(SEND_TIMEOUT)
-                .build();
-        this.provider = SdkTracerProvider.builder()
+        SpanExporter exporter = terms.isZipkin() ? new ZipkinExporter(terms.endpoint(), SEND_TIMEOUT) : OtlpHttpSpanExporter.builder().setEndpoint(terms.endpoint().toString()).setTimeout(SEND_TIMEOUT).build();
+this.provider = SdkTracerProvider.builder()
                 .setResource(Resource.builder()
-                        .put("service.name", "tagbahn")
+                        .put("service.name", SERVICE)
                         .put("service.instance.id", node)
                         .put("service.version", version)
                         .build())

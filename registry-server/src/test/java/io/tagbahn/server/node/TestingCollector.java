@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import zipkin2.codec.SpanBytesDecoder;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
@@ -14,20 +16,23 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPInputStream;
 
-/** A collector of traces that takes OTLP over HTTP and keeps what it is sent. */
+/** A collector of traces that takes OTLP over HTTP, and Zipkin's form, and keeps what it is sent. */
 final class TestingCollector implements AutoCloseable {
 
     private final HttpServer server;
     private final List<Span> spans = new CopyOnWriteArrayList<>();
 
-    TestingCollector() {
+    private final List<zipkin2.Span> zipkinSpans = new CopyOnWriteArrayList<>();
+
+TestingCollector() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         server.createContext("/v1/traces", this::take);
-        server.start();
+        server.createContext("/api/v2/spans", this::takeAsZipkin);
+server.start();
     }
 
     String endpoint() {
@@ -45,7 +50,14 @@ final class TestingCollector implements AutoCloseable {
         exchange.close();
     }
 
-    /** What has come so far. */
+    private void takeAsZipkin(HttpExchange exchange) throws IOException {
+zipkinSpans.addAll(SpanBytesDecoder.JSON_V2.decodeList(exchange.getRequestBody().readAllBytes()));
+exchange.sendResponseHeaders(202, -1);
+exchange.close(); }
+
+List<zipkin2.Span> zipkinSpans() { return List.copyOf(zipkinSpans); }
+
+/** What has come so far. */
     List<Span> spans() {
         return List.copyOf(spans);
     }
