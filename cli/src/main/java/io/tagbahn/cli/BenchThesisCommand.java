@@ -140,11 +140,11 @@ final class BenchThesisCommand implements Callable<Integer> {
 
     private static JsonObject document(List<ThesisRow> rows) {
         JsonArray array = new JsonArray();
-        rows.forEach(row -> array.add(row(row)));
+        rows.forEach(row -> array.add(row(row, rows)));
         return KeptFigures.document(array);
     }
 
-    private static JsonObject row(ThesisRow row) {
+    private static JsonObject row(ThesisRow row, List<ThesisRow> all) {
         JsonObject document = new JsonObject();
         document.addProperty("table", row.table());
         document.addProperty("mode", row.mode());
@@ -159,7 +159,8 @@ final class BenchThesisCommand implements Callable<Integer> {
         document.addProperty("floorMillis", Figure.rounded(row.floorMillis()));
         document.addProperty("repeated", row.repeated());
         document.addProperty("coldMillis", Figure.rounded(row.coldMillis()));
-        // The thesis's own figures are not at hand.
+        row.singleToThis(all).ifPresent(ratio -> document.addProperty("singleToThis", Figure.rounded(ratio)));
+// The thesis's own figures are not at hand.
         document.add("thesisMillis", JsonNull.INSTANCE);
         return document;
     }

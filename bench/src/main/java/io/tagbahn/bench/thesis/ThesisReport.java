@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
+import java.util.OptionalDouble;
+
 import io.tagbahn.bench.plot.BarPlot;
 import io.tagbahn.bench.plot.BarPlot.Bar;
 import io.tagbahn.bench.plot.BarPlot.Series;
@@ -29,7 +31,7 @@ public final class ThesisReport implements Report {
             "floorMillis",
             "timesFloor",
             "repeated",
-            "coldMillis");
+            "coldMillis", "singleToThis");
 
     private static final Map<String, String> TITLES = Map.of(
             "T2", "T2: registering all tags",
@@ -49,6 +51,7 @@ public final class ThesisReport implements Report {
         table.add(HEAD);
         for (ThesisRow row : rows) {
             Summary times = row.times();
+OptionalDouble ratio = row.singleToThis(rows);
             table.add(List.of(
                     row.table(),
                     row.mode(),
@@ -63,7 +66,7 @@ public final class ThesisReport implements Report {
                     Figure.of(row.floorMillis()),
                     Figure.of(row.timesFloor()),
                     Integer.toString(row.repeated()),
-                    Figure.of(row.coldMillis())));
+                    Figure.of(row.coldMillis()), ratio.isPresent() ? Figure.of(ratio.getAsDouble()) : "-"));
         }
         return table;
     }

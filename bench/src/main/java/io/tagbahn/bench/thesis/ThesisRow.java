@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
+import java.util.List;
+
+import java.util.OptionalDouble;
+
 /**
  * What an experiment came to on clusters of one size.
  *
@@ -29,4 +33,11 @@ public record ThesisRow(
     public double timesFloor() {
         return times.medianMillis() / floorMillis;
     }
+
+/** How many times as long the same takes with a call for each name; absent where there is no such way. */
+public OptionalDouble singleToThis(List<ThesisRow> all) {
+return all.stream().filter(other -> other.mode().equals("single") && other.table().equals(table()))
+.filter(other -> other.nodes == nodes && other.replicas == replicas)
+.mapToDouble(single -> single.times.medianMillis() / times.medianMillis()).findFirst();
+}
 }
