@@ -64,7 +64,9 @@ final class TimedIo implements IoHandler {
     /** The loop as the polling sees it; it is told what part of its time was work. */
     private static final class Timed implements IoHandlerContext {
 
-        private IoHandlerContext context = new Never();
+        private static final long ROUNDING_NANOS = 500_000;
+
+private IoHandlerContext context = new Never();
         private long activeNanos;
         private boolean maySleep;
 
@@ -73,9 +75,11 @@ final class TimedIo implements IoHandler {
             return maySleep && context.canBlock();
         }
 
-        @Override
-        public long delayNanos(long currentTimeNanos) {
-            return context.delayNanos(currentTimeNanos);
+        /** Netty rounds it to the nearest millisecond, and spins through the last half before each timer: here, up. */
+@Override
+public long delayNanos(long currentTimeNanos) { long nanos = context.delayNanos(currentTimeNanos);
+return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // "never" stays as it is
+
         }
 
         @Override

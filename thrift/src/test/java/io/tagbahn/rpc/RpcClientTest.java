@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import java.util.concurrent.TimeUnit;
+
+import io.netty.channel.EventLoop;
+
 import java.util.concurrent.Executor;
 
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -333,5 +337,16 @@ assertThat(last).succeedsWithin(LONG);
 
 private static void keepBusy(Executor loop, AtomicBoolean over) {
 if (!over.get()) { loop.execute(() -> keepBusy(loop, over)); }
+}
+
+@Test
+void aLoopSleepsUntilItsTimerInsteadOfSpinning() throws Exception {
+EventLoop loop = loops.group().next();
+LoopTimes times = loops.times(loop);
+int timers = 50;
+long before = loop.submit(times::round).get();
+long after = before;
+for (int i = 0; i < timers; i++) { after = loop.schedule(times::round, 450, TimeUnit.MICROSECONDS).get(); }
+assertThat(after - before).as("polls").isLessThan(6L * timers);
 }
 }
