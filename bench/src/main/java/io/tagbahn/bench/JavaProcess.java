@@ -51,7 +51,7 @@ public final class JavaProcess implements AutoCloseable {
                 "-XX:MarkStackSize=128k",
                 "-XX:MaxTenuringThreshold=1",
                 "-Xms128m",
-                "-XX:MaxNewSize=64m",
+                "-XX:NewSize=48m", "-XX:MaxNewSize=64m",
                 "-XX:FreqInlineSize=100",
                 "-XX:InlineSmallCode=1000",
                 "-XX:MaxInlineLevel=9",

@@ -75,9 +75,13 @@ public final class HttpStreams implements AutoCloseable {
 
     private static final int HEALTH_PER_SECOND = 20;
     private static final int WARM_ROUNDS = 3;
-    private static final int WARM_PER_SECOND = 20_000;
+    private static final int WARM_PER_SECOND = 15_000;
     private static final Duration WARM_UP = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    
+/** Not measured: the first collections after so many connections were opened copy all of them. */
+private static final Duration SETTLING = Duration.ofSeconds(4);
+
+private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration QUERY = Duration.ofSeconds(3);
     private static final Duration LEASE = Duration.ofHours(1);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -192,7 +196,7 @@ public final class HttpStreams implements AutoCloseable {
         }
         for (int i = 0; i < WARM_ROUNDS; i++) {
             loadWithStreams(
-                    WARM_UP, new Load(false, i == 0 ? OptionalDouble.empty() : OptionalDouble.of(WARM_PER_SECOND)));
+                    WARM_UP, new Load(false, i == 0 ? OptionalDouble.empty() : OptionalDouble.of(i * WARM_PER_SECOND)));
         }
         LoopOutcome possible = lookups.run(false, WARM_UP, OptionalDouble.empty());
         out.printf("a closed loop of lookups: %s%n", possible.summary());
@@ -299,7 +303,8 @@ public final class HttpStreams implements AutoCloseable {
             if (hasQuery()) {
                 queried = query(queries, over);
             }
-            long before = readers.events();
+            load(SETTLING, load, true);
+long before = readers.events();
             Duration cpuBefore = JavaProcess.cpu(node.pid());
             Map<Asked, LoopOutcome> outcomes = load(length, load, true);
             out.printf(

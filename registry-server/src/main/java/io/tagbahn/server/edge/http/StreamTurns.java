@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import java.util.concurrent.LinkedBlockingQueue;
+
 import io.netty.channel.EventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,8 +16,8 @@ import java.util.function.LongSupplier;
  * The work of all streams of one event loop, done a little at a time: a change that thousands of streams tell doesn't
  * hold up requests on the same loop until all have told it.
  *
- * <p>A loop does all its tasks, for up to a second, before it looks for what can be read; what is to be done at a time
- * that has come it takes up only then. Work comes from any thread, no more at a time than a piece for each stream.
+ * <p>Nor does it hold up other threads: a loop that works for milliseconds on end keeps a lookup waiting for its
+ * processor. So turns are as short as the work that waits allows, with rests between them. Work comes from any thread, no more at a time than a piece for each stream.
  */
 // A turn reports what fails by itself.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -27,10 +29,18 @@ final class StreamTurns {
     /** No piece is begun that long after the first one of its turn. */
     static final long TURN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final EventLoop loop;
+    private static final int PIECES_MIN = 3;
+
+/** A turn does one more piece for so many that wait: a thousand streams have told a change in 0.1 s. */
+private static final int WAITING_PER_PIECE = 16;
+
+/** After each turn but one of the most pieces. */
+private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+private final EventLoop loop;
     private final LongSupplier ticker;
     private final Consumer<Throwable> failed;
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
 
     /** @param failed is told of pieces that throw; the others are done all the same */
@@ -60,7 +70,8 @@ final class StreamTurns {
 
     private void turn() {
         long beganNanos = ticker.getAsLong();
-        for (int i = 0; i < PIECES_MAX && ticker.getAsLong() - beganNanos < TURN_NANOS_MAX; i++) {
+        int pieces = Math.min(PIECES_MAX, PIECES_MIN + waiting.size() / WAITING_PER_PIECE);
+for (int i = 0; i < pieces && ticker.getAsLong() - beganNanos < TURN_NANOS_MAX; i++) {
             Runnable piece = waiting.poll();
             if (piece == null) {
                 break;
@@ -73,7 +84,7 @@ final class StreamTurns {
         }
         isDue.set(false);
         if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
-            loop.schedule(this::turn, 0, TimeUnit.NANOSECONDS);
+            loop.schedule(this::turn, pieces == PIECES_MAX ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 }
