@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
+import java.util.OptionalDouble;
+
+import io.tagbahn.bench.RawEcho;
+
 import io.tagbahn.bench.ClusterStarter;
 import io.tagbahn.bench.EchoProcess;
 import io.tagbahn.bench.JavaProcess;
@@ -35,7 +39,10 @@ public final class LoadBench implements AutoCloseable {
     /** A long run is about the nodes; their floor is known sooner. */
     private static final Duration ECHO_LENGTH_MAX = Duration.ofSeconds(30);
 
-    /** A rate that is kept may be missed by as much, for the calls under way at the end. */
+    /** The raw echo holds all that is in flight in memory, and is left out where that is more. */
+private static final long RAW_BYTES_MAX = 256L << 20;
+
+/** A rate that is kept may be missed by as much, for the calls under way at the end. */
     private static final double KEPT_SHARE = 0.98;
 
     private final LoadPlan plan;
@@ -195,11 +202,18 @@ private void markKnee(List<LoadRow> rows, int from) {
                 plan.connections(),
                 plan.inFlight(),
                 LoadPlan.rate(stage),
-                outcome,
-                ofEcho,
-                use,
-                false);
-    }
+                outcome, ofEcho, rawEcho(stage, processes.get(0).answerBytes()), use, false); }
+
+private OptionalDouble rawEcho(Stage stage, int bytes) throws IOException {
+if (stage instanceof Stage.AtRate || (long) plan.connections() * plan.inFlight() * bytes > RAW_BYTES_MAX) { return OptionalDouble.empty(); }
+try {
+Duration length = onEcho(stage).length().dividedBy(2);
+return OptionalDouble.of(RawEcho.run(2, plan.connections(), plan.inFlight(), bytes, length).messagesPerSecond());
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+throw new IOException("interrupted", e);
+}
+}
 
     private static Stage onEcho(Stage stage) {
         Duration length = Collections.min(List.of(stage.length(), ECHO_LENGTH_MAX));

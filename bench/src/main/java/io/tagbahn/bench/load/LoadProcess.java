@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
+import org.apache.thrift.TBase;
+
+import org.apache.thrift.TSerializer;
+
 import java.util.concurrent.TimeUnit;
 
 import java.util.concurrent.Executor;
@@ -33,25 +37,28 @@ import org.HdrHistogram.Histogram;
 /** A process that makes load: reads {@linkplain Stage stages} line by line, and answers each with what it came to. */
 final class LoadProcess implements AutoCloseable {
 
-    private static final int CALLS_PENDING_MAX = 8_192;
+    private static final String READY = "ready ";
+private static final int CALLS_PENDING_MAX = 8_192;
     private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-Xms256m", "-Xmn128m");
 
     private final JavaProcess process;
 
-    private LoadProcess(JavaProcess process) {
-        this.process = process;
-    }
+    private final int answerBytes;
+
+private LoadProcess(JavaProcess process, int answerBytes) { this.process = process; this.answerBytes = answerBytes; }
 
     /** Starts one, which has made each of its calls once when this returns. */
     static LoadProcess start(WorkerPlan plan) throws IOException {
         JavaProcess process = JavaProcess.start(JVM, LoadProcess.class, plan.arguments());
         String line = process.answer();
-        if (!line.equals("ready")) {
+        if (!line.startsWith(READY)) {
             process.close();
             throw new IOException("a process for load did not start: " + line);
         }
-        return new LoadProcess(process);
-    }
+        return new LoadProcess(process, Integer.parseInt(line.substring(READY.length()))); }
+
+/** Of the longest answer to its calls. */
+int answerBytes() { return answerBytes; }
 
     /** Has it begin, without waiting for its end. */
     void begin(Stage stage, int processes) throws IOException {
@@ -94,11 +101,14 @@ final class LoadProcess implements AutoCloseable {
                 echoes.add(client(loops, plan.echo(), i));
             }
             Workload workload = new Workload(plan, new SplittableRandom(plan.number()));
-            for (Operation operation : plan.mix().operations()) {
+            int answerBytes = 0;
+for (Operation operation : plan.mix().operations()) {
                 WireCall<?, ?> call = workload.next(operation);
-                call.priming(call.on(clients.get(0)).join()).on(echoes.get(0)).join();
+                TBase<?, ?> answer = call.on(clients.get(0)).join();
+answerBytes = Math.max(answerBytes, new TSerializer().serialize(answer).length);
+call.priming(answer).on(echoes.get(0)).join();
             }
-            System.out.println("ready");
+            System.out.println(READY + answerBytes);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Stage stage = Stage.of(line);
                 System.out.println(text(run(stage, stage.onEcho() ? echoes : clients, workload, loops)));

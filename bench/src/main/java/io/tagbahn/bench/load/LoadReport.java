@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
+import java.util.OptionalDouble;
+
 import io.tagbahn.bench.plot.BarPlot;
 import io.tagbahn.bench.plot.BarPlot.Bar;
 import io.tagbahn.bench.plot.BarPlot.Series;
@@ -35,7 +37,7 @@ public final class LoadReport implements Report {
             "rssMiB",
             "gcPauses",
             "gcMaxMillis",
-            "knee");
+            "knee", "rawEchoPerSecond");
 
     private final List<LoadRow> rows;
 
@@ -71,7 +73,9 @@ public final class LoadReport implements Report {
                             Figure.of(use.pauseMillisMax())))
                     .orElse(List.of("-", "-", "-", "-", "-")));
             texts.add(row.knee() ? "knee" : "-");
-            table.add(texts);
+            OptionalDouble raw = row.rawEchoPerSecond();
+texts.add(raw.isPresent() ? Long.toString(Math.round(raw.getAsDouble())) : "-");
+table.add(texts);
         }
         return table;
     }

@@ -12,6 +12,7 @@ import java.util.OptionalDouble;
  * @param inFlight on each connection in a closed loop
  * @param outcome on the nodes
  * @param echo the same load on the echo
+ * @param rawEchoPerSecond of Netty without a protocol, with as many bytes each way as the longest answer; of closed loops
  * @param nodes what it took of them; absent where they run elsewhere
  * @param knee whether it is the highest rate that was kept
  */
@@ -22,7 +23,7 @@ public record LoadRow(
         int inFlight,
         OptionalDouble ratePerSecond,
         LoopOutcome outcome,
-        LoopOutcome echo,
+        LoopOutcome echo, OptionalDouble rawEchoPerSecond,
         Optional<NodesUse> nodes,
         boolean knee) {
 
@@ -49,6 +50,6 @@ public record LoadRow(
     }
 
     LoadRow asKnee() {
-        return new LoadRow(mix, tagsPerCall, connections, inFlight, ratePerSecond, outcome, echo, nodes, true);
+        return new LoadRow(mix, tagsPerCall, connections, inFlight, ratePerSecond, outcome, echo, rawEchoPerSecond, nodes, true);
     }
 }
