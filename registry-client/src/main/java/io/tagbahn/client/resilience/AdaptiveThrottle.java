@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Over two minutes alone, a client would go on rejecting for most of that time after the overload has ended. So the same
  * is asked of the last second, and the lower of the two holds: what is sent doubles each second as long as all of it is
- * accepted. Safe for use by many threads.
+ * accepted. These are the {@linkplain #standard standard} figures. Safe for use by many threads.
  *
  * @see <a href="https://sre.google/sre-book/handling-overload/">Site Reliability Engineering, Handling Overload</a>
  */
