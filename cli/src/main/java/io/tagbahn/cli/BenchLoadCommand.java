@@ -232,7 +232,7 @@ final class BenchLoadCommand implements Callable<Integer> {
         document.addProperty("perSecond", Math.round(row.outcome().callsPerSecond()));
         document.addProperty("echoPerSecond", Math.round(row.echo().callsPerSecond()));
         row.rawEchoPerSecond().ifPresent(raw -> document.addProperty("rawEchoPerSecond", Math.round(raw)));
-document.addProperty("p50Micros", Figure.rounded(row.micros(50)));
+        document.addProperty("p50Micros", Figure.rounded(row.micros(50)));
         document.addProperty("p99Micros", Figure.rounded(row.micros(99)));
         document.addProperty("p999Micros", Figure.rounded(row.micros(99.9)));
         document.addProperty("p9999Micros", Figure.rounded(row.micros(99.99)));

@@ -160,7 +160,7 @@ final class BenchThesisCommand implements Callable<Integer> {
         document.addProperty("repeated", row.repeated());
         document.addProperty("coldMillis", Figure.rounded(row.coldMillis()));
         row.singleToThis(all).ifPresent(ratio -> document.addProperty("singleToThis", Figure.rounded(ratio)));
-// The thesis's own figures are not at hand.
+        // The thesis's own figures are not at hand.
         document.add("thesisMillis", JsonNull.INSTANCE);
         return document;
     }

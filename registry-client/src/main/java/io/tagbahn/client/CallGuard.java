@@ -335,7 +335,9 @@ final class CallGuard {
                 case RETRY_AFTER -> {
                     pick.answeredAfterWaiting();
                     Duration asked = error.retryAfter().orElse(BUSY_FOR);
-                    if (throttle == null || !throttle.knowsItsShare()) { holds.ask(context.criticality(), asked); }
+                    if (throttle == null || !throttle.knowsItsShare()) {
+                        holds.ask(context.criticality(), asked);
+                    }
                     goOn(error, asked.plus(backoff.pause(waits++, random)));
                 }
                 case TRY_ELSEWHERE -> {

@@ -32,9 +32,9 @@ class CrowdTest {
     private final List<Desk> desks = new ArrayList<>();
 
     /** The calls of so long a time are taken at once by a node that had nothing to do. */
-private double queueSeconds = 0.2;
+    private double queueSeconds = 0.2;
 
-/** What one node can do: so many calls a second. */
+    /** What one node can do: so many calls a second. */
     private final class Desk {
         private final double perSecond;
         private final Signal signal;
@@ -151,20 +151,24 @@ private double queueSeconds = 0.2;
     }
 
     @ParameterizedTest
-@CsvSource({"1, 2", "1, 10", "4, 5"})
-void aFewBusyClientsThatAreAskedToWaitDoNotLeaveTheRegistryIdle(int count, int times) {
-double sustainable = 1_500;
-RegistryClientConfig config = RegistryClientConfig.defaults();
-queueSeconds = 0.02;
-crowd(count, sustainable, Signal.RETRY_AFTER, config.withKept(config.kept().none()));
+    @CsvSource({"1, 2", "1, 10", "4, 5"})
+    void aFewBusyClientsThatAreAskedToWaitDoNotLeaveTheRegistryIdle(int count, int times) {
+        double sustainable = 1_500;
+        RegistryClientConfig config = RegistryClientConfig.defaults();
+        queueSeconds = 0.02;
+        crowd(
+                count,
+                sustainable,
+                Signal.RETRY_AFTER,
+                config.withKept(config.kept().none()));
 
-Load load = offer(sustainable * times, Duration.ofSeconds(4));
+        Load load = offer(sustainable * times, Duration.ofSeconds(4));
 
-assertThat(load.succeeded / (4 * sustainable)).as("goodput").isGreaterThan(0.95);
-assertThat(load.attempts / (double) load.calls).as("amplification").isLessThanOrEqualTo(1.2);
-}
+        assertThat(load.succeeded / (4 * sustainable)).as("goodput").isGreaterThan(0.95);
+        assertThat(load.attempts / (double) load.calls).as("amplification").isLessThanOrEqualTo(1.2);
+    }
 
-// ------------------------------------------------------------ outage
+    // ------------------------------------------------------------ outage
 
     private void down(boolean isDown) {
         clients.forEach(client -> client.nodes.forEach(node -> node.down = isDown));

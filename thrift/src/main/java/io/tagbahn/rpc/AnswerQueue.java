@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import java.util.Map;
-
-import java.util.HashMap;
-
 import io.netty.channel.Channel;
-import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Supplier;

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import java.util.Map;
-
-import java.util.HashMap;
-
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -17,13 +13,14 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.collection.IntObjectHashMap;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,9 +64,9 @@ final class ClientConnection {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private final WaitingCalls waiting = new WaitingCalls();
-    
-/** Not Netty's map of ints: with keys that follow one another, each removal there walks all that are left. */
-private final Map<Integer, PendingCall<?>> inFlight = new HashMap<>();
+
+    /** Not Netty's map of ints: with keys that follow one another, each removal there walks all that are left. */
+    private final Map<Integer, PendingCall<?>> inFlight = new HashMap<>();
 
     private @Nullable Channel channel;
     private boolean connecting;

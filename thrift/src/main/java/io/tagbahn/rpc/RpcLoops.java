@@ -1,22 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import java.util.concurrent.Executor;
-
-import java.util.concurrent.ThreadFactory;
-
-import io.netty.util.concurrent.RejectedExecutionHandlers;
-
-import io.netty.channel.SingleThreadIoEventLoop;
-
-import io.netty.channel.IoEventLoop;
-
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -24,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -121,16 +116,18 @@ public final class RpcLoops implements AutoCloseable {
         }
     }
 
+    /** Loops that poll between their tasks. Netty's own leave sockets unread for a second while tasks keep coming. */
+    private static final class Group extends MultiThreadIoEventLoopGroup {
+        private static final long TASKS_MILLIS_MAX = 1;
 
-/** Loops that poll between their tasks. Netty's own leave sockets unread for a second while tasks keep coming. */
-private static final class Group extends MultiThreadIoEventLoopGroup {
-private static final long TASKS_MILLIS_MAX = 1;
+        Group(int threads, ThreadFactory factory, IoHandlerFactory io) {
+            super(threads, factory, io);
+        }
 
-Group(int threads, ThreadFactory factory, IoHandlerFactory io) { super(threads, factory, io); }
-
-@Override
-protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
-return new SingleThreadIoEventLoop(this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
-}
-}
+        @Override
+        protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
+            return new SingleThreadIoEventLoop(
+                    this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        }
+    }
 }

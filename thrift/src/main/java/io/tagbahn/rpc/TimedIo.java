@@ -66,7 +66,7 @@ final class TimedIo implements IoHandler {
 
         private static final long ROUNDING_NANOS = 500_000;
 
-private IoHandlerContext context = new Never();
+        private IoHandlerContext context = new Never();
         private long activeNanos;
         private boolean maySleep;
 
@@ -76,10 +76,10 @@ private IoHandlerContext context = new Never();
         }
 
         /** Netty rounds it to the nearest millisecond, and spins through the last half before each timer: here, up. */
-@Override
-public long delayNanos(long currentTimeNanos) { long nanos = context.delayNanos(currentTimeNanos);
-return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // "never" stays as it is
-
+        @Override
+        public long delayNanos(long currentTimeNanos) {
+            long nanos = context.delayNanos(currentTimeNanos);
+            return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // "never" stays as it is
         }
 
         @Override

@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import java.util.concurrent.TimeUnit;
-
-import io.netty.channel.EventLoop;
-
-import java.util.concurrent.Executor;
-
-import java.util.concurrent.atomic.AtomicBoolean;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.EventLoop;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryFault;
@@ -31,6 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -322,31 +318,38 @@ class RpcClientTest {
         }
     }
 
-@Test
-void loopsThatAreNeverOutOfTasksStillReadTheirSockets() {
-AtomicBoolean over = new AtomicBoolean();
-try (RpcServer server = server(0); RpcClient client = client(server.address(), CONFIG)) {
-loops.group().forEach(loop -> keepBusy(loop, over));
-CompletableFuture<String> last = owners(client, "x", LONG);
-for (int i = 0; i < 50; i++) { // a second each where tasks go first
-last = last.thenCompose(answer -> owners(client, "x", LONG));
-}
-assertThat(last).succeedsWithin(LONG);
-} finally { over.set(true); }
-}
+    @Test
+    void loopsThatAreNeverOutOfTasksStillReadTheirSockets() {
+        AtomicBoolean over = new AtomicBoolean();
+        try (RpcServer server = server(0);
+                RpcClient client = client(server.address(), CONFIG)) {
+            loops.group().forEach(loop -> keepBusy(loop, over));
+            CompletableFuture<String> last = owners(client, "x", LONG);
+            for (int i = 0; i < 50; i++) { // a second each where tasks go first
+                last = last.thenCompose(answer -> owners(client, "x", LONG));
+            }
+            assertThat(last).succeedsWithin(LONG);
+        } finally {
+            over.set(true);
+        }
+    }
 
-private static void keepBusy(Executor loop, AtomicBoolean over) {
-if (!over.get()) { loop.execute(() -> keepBusy(loop, over)); }
-}
+    private static void keepBusy(Executor loop, AtomicBoolean over) {
+        if (!over.get()) {
+            loop.execute(() -> keepBusy(loop, over));
+        }
+    }
 
-@Test
-void aLoopSleepsUntilItsTimerInsteadOfSpinning() throws Exception {
-EventLoop loop = loops.group().next();
-LoopTimes times = loops.times(loop);
-int timers = 50;
-long before = loop.submit(times::round).get();
-long after = before;
-for (int i = 0; i < timers; i++) { after = loop.schedule(times::round, 450, TimeUnit.MICROSECONDS).get(); }
-assertThat(after - before).as("polls").isLessThan(6L * timers);
-}
+    @Test
+    void aLoopSleepsUntilItsTimerInsteadOfSpinning() throws Exception {
+        EventLoop loop = loops.group().next();
+        LoopTimes times = loops.times(loop);
+        int timers = 50;
+        long before = loop.submit(times::round).get();
+        long after = before;
+        for (int i = 0; i < timers; i++) {
+            after = loop.schedule(times::round, 450, TimeUnit.MICROSECONDS).get();
+        }
+        assertThat(after - before).as("polls").isLessThan(6L * timers);
+    }
 }

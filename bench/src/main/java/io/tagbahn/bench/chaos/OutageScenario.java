@@ -315,8 +315,12 @@ final class OutageScenario implements Scenario {
                         .withMillis("outageMillis", outage.toNanos())
                         .with("lookups", callers.calls.get())
                         .with("lookupsWithoutHosts", callers.withoutHosts.get())
-                        .with("calls", called.stream().mapToLong(CallCounters::calls).sum())
-                        .with("callsWithoutHosts", called.stream().mapToLong(CallCounters::noHosts).sum())
+                        .with(
+                                "calls",
+                                called.stream().mapToLong(CallCounters::calls).sum())
+                        .with(
+                                "callsWithoutHosts",
+                                called.stream().mapToLong(CallCounters::noHosts).sum())
                         .with("callsFailed", callers.callsFailed.get())
                         .with("staleAnswers", stale)
                         .with("normalPerSecond", Math.round(normal))

@@ -77,11 +77,11 @@ public final class HttpStreams implements AutoCloseable {
     private static final int WARM_ROUNDS = 3;
     private static final int WARM_PER_SECOND = 15_000;
     private static final Duration WARM_UP = Duration.ofSeconds(10);
-    
-/** Not measured: the first collections after so many connections were opened copy all of them. */
-private static final Duration SETTLING = Duration.ofSeconds(4);
 
-private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** Not measured: the first collections after so many connections were opened copy all of them. */
+    private static final Duration SETTLING = Duration.ofSeconds(4);
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration QUERY = Duration.ofSeconds(3);
     private static final Duration LEASE = Duration.ofHours(1);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -304,7 +304,7 @@ private static final Duration PATIENCE = Duration.ofSeconds(30);
                 queried = query(queries, over);
             }
             load(SETTLING, load, true);
-long before = readers.events();
+            long before = readers.events();
             Duration cpuBefore = JavaProcess.cpu(node.pid());
             Map<Asked, LoopOutcome> outcomes = load(length, load, true);
             out.printf(

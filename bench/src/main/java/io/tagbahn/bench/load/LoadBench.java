@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import java.util.OptionalDouble;
-
-import io.tagbahn.bench.RawEcho;
-
 import io.tagbahn.bench.ClusterStarter;
 import io.tagbahn.bench.EchoProcess;
 import io.tagbahn.bench.JavaProcess;
 import io.tagbahn.bench.LoopOutcome;
+import io.tagbahn.bench.RawEcho;
 import io.tagbahn.bench.RunningCluster;
 import io.tagbahn.bench.RunningCluster.RunningNode;
 import io.tagbahn.bench.load.GcLog.Pauses;
@@ -25,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.DoubleStream;
@@ -40,9 +38,9 @@ public final class LoadBench implements AutoCloseable {
     private static final Duration ECHO_LENGTH_MAX = Duration.ofSeconds(30);
 
     /** The raw echo holds all that is in flight in memory, and is left out where that is more. */
-private static final long RAW_BYTES_MAX = 256L << 20;
+    private static final long RAW_BYTES_MAX = 256L << 20;
 
-/** A rate that is kept may be missed by as much, for the calls under way at the end. */
+    /** A rate that is kept may be missed by as much, for the calls under way at the end. */
     private static final double KEPT_SHARE = 0.98;
 
     private final LoadPlan plan;
@@ -137,9 +135,9 @@ private static final long RAW_BYTES_MAX = 256L << 20;
         progress.accept(mix + ": warming up");
         if (!plan.warmUp().isZero()) {
             warmUp(false, processes);
-warmUp(true, processes);
-}
-List<LoadRow> rows = new ArrayList<>();
+            warmUp(true, processes);
+        }
+        List<LoadRow> rows = new ArrayList<>();
         if (plan.rates().isEmpty()) {
             rows.add(row(mix, processes, new Stage.InFlight(false, plan.length(), plan.inFlight())));
         }
@@ -159,14 +157,15 @@ List<LoadRow> rows = new ArrayList<>();
     }
 
     private void warmUp(boolean onEcho, List<LoadProcess> processes) throws IOException {
-double capacity = run(new Stage.InFlight(onEcho, plan.warmUp(), plan.inFlight()), processes).callsPerSecond();
-if (capacity > 0 && (plan.sweep() || !plan.rates().isEmpty())) {
-// Calls that come one by one take other paths, which are compiled only once they are taken.
-run(new Stage.AtRate(onEcho, plan.warmUp(), SWEEP[0] * capacity), processes);
-}
-}
+        double capacity = run(new Stage.InFlight(onEcho, plan.warmUp(), plan.inFlight()), processes)
+                .callsPerSecond();
+        if (capacity > 0 && (plan.sweep() || !plan.rates().isEmpty())) {
+            // Calls that come one by one take other paths, which are compiled only once they are taken.
+            run(new Stage.AtRate(onEcho, plan.warmUp(), SWEEP[0] * capacity), processes);
+        }
+    }
 
-private void markKnee(List<LoadRow> rows, int from) {
+    private void markKnee(List<LoadRow> rows, int from) {
         int knee = -1;
         for (int i = from; i < rows.size() && isKept(rows.get(i)); i++) {
             knee = i;
@@ -202,18 +201,26 @@ private void markKnee(List<LoadRow> rows, int from) {
                 plan.connections(),
                 plan.inFlight(),
                 LoadPlan.rate(stage),
-                outcome, ofEcho, rawEcho(stage, processes.get(0).answerBytes()), use, false); }
+                outcome,
+                ofEcho,
+                rawEcho(stage, processes.get(0).answerBytes()),
+                use,
+                false);
+    }
 
-private OptionalDouble rawEcho(Stage stage, int bytes) throws IOException {
-if (stage instanceof Stage.AtRate || (long) plan.connections() * plan.inFlight() * bytes > RAW_BYTES_MAX) { return OptionalDouble.empty(); }
-try {
-Duration length = onEcho(stage).length().dividedBy(2);
-return OptionalDouble.of(RawEcho.run(2, plan.connections(), plan.inFlight(), bytes, length).messagesPerSecond());
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException("interrupted", e);
-}
-}
+    private OptionalDouble rawEcho(Stage stage, int bytes) throws IOException {
+        if (stage instanceof Stage.AtRate || (long) plan.connections() * plan.inFlight() * bytes > RAW_BYTES_MAX) {
+            return OptionalDouble.empty();
+        }
+        try {
+            Duration length = onEcho(stage).length().dividedBy(2);
+            return OptionalDouble.of(RawEcho.run(2, plan.connections(), plan.inFlight(), bytes, length)
+                    .messagesPerSecond());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
 
     private static Stage onEcho(Stage stage) {
         Duration length = Collections.min(List.of(stage.length(), ECHO_LENGTH_MAX));

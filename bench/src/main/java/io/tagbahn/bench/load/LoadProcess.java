@@ -1,14 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import org.apache.thrift.TBase;
-
-import org.apache.thrift.TSerializer;
-
-import java.util.concurrent.TimeUnit;
-
-import java.util.concurrent.Executor;
-
 import io.tagbahn.bench.ClosedLoop;
 import io.tagbahn.bench.JavaProcess;
 import io.tagbahn.bench.LoopOutcome;
@@ -30,22 +22,29 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TSerializer;
 
 /** A process that makes load: reads {@linkplain Stage stages} line by line, and answers each with what it came to. */
 final class LoadProcess implements AutoCloseable {
 
     private static final String READY = "ready ";
-private static final int CALLS_PENDING_MAX = 8_192;
+    private static final int CALLS_PENDING_MAX = 8_192;
     private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-Xms256m", "-Xmn128m");
 
     private final JavaProcess process;
 
     private final int answerBytes;
 
-private LoadProcess(JavaProcess process, int answerBytes) { this.process = process; this.answerBytes = answerBytes; }
+    private LoadProcess(JavaProcess process, int answerBytes) {
+        this.process = process;
+        this.answerBytes = answerBytes;
+    }
 
     /** Starts one, which has made each of its calls once when this returns. */
     static LoadProcess start(WorkerPlan plan) throws IOException {
@@ -55,10 +54,13 @@ private LoadProcess(JavaProcess process, int answerBytes) { this.process = proce
             process.close();
             throw new IOException("a process for load did not start: " + line);
         }
-        return new LoadProcess(process, Integer.parseInt(line.substring(READY.length()))); }
+        return new LoadProcess(process, Integer.parseInt(line.substring(READY.length())));
+    }
 
-/** Of the longest answer to its calls. */
-int answerBytes() { return answerBytes; }
+    /** Of the longest answer to its calls. */
+    int answerBytes() {
+        return answerBytes;
+    }
 
     /** Has it begin, without waiting for its end. */
     void begin(Stage stage, int processes) throws IOException {
@@ -102,11 +104,11 @@ int answerBytes() { return answerBytes; }
             }
             Workload workload = new Workload(plan, new SplittableRandom(plan.number()));
             int answerBytes = 0;
-for (Operation operation : plan.mix().operations()) {
+            for (Operation operation : plan.mix().operations()) {
                 WireCall<?, ?> call = workload.next(operation);
                 TBase<?, ?> answer = call.on(clients.get(0)).join();
-answerBytes = Math.max(answerBytes, new TSerializer().serialize(answer).length);
-call.priming(answer).on(echoes.get(0)).join();
+                answerBytes = Math.max(answerBytes, new TSerializer().serialize(answer).length);
+                call.priming(answer).on(echoes.get(0)).join();
             }
             System.out.println(READY + answerBytes);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -131,7 +133,8 @@ call.priming(answer).on(echoes.get(0)).join();
                 new SplittableRandom(seed));
     }
 
-    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload, RpcLoops loops) throws InterruptedException {
+    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload, RpcLoops loops)
+            throws InterruptedException {
         if (stage instanceof Stage.AtRate open) {
             int[] next = {0};
             Supplier<CompletionStage<?>> call = () -> workload.next().on(clients.get(next[0]++ % clients.size()));
@@ -147,10 +150,12 @@ call.priming(answer).on(echoes.get(0)).join();
     }
 
     /** What is scheduled runs once the loop has read what there is; a plain task would go before the answers. */
-@SuppressWarnings("FutureReturnValueIgnored") // the task reports what fails by itself
-private static Executor afterPoll(RpcLoops loops) { return task -> loops.group().schedule(task, 0, TimeUnit.NANOSECONDS); }
+    @SuppressWarnings("FutureReturnValueIgnored") // the task reports what fails by itself
+    private static Executor afterPoll(RpcLoops loops) {
+        return task -> loops.group().schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
 
-private static String text(LoopOutcome outcome) {
+    private static String text(LoopOutcome outcome) {
         ByteBuffer bytes = ByteBuffer.allocate(outcome.latencyNanos().getNeededByteBufferCapacity());
         int length = outcome.latencyNanos().encodeIntoCompressedByteBuffer(bytes);
         byte[] encoded = new byte[length];

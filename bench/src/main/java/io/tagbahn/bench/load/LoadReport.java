@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import java.util.OptionalDouble;
-
 import io.tagbahn.bench.plot.BarPlot;
 import io.tagbahn.bench.plot.BarPlot.Bar;
 import io.tagbahn.bench.plot.BarPlot.Series;
@@ -13,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 
 /** What was measured under load, for people, spreadsheets and browsers. */
 public final class LoadReport implements Report {
@@ -37,7 +36,8 @@ public final class LoadReport implements Report {
             "rssMiB",
             "gcPauses",
             "gcMaxMillis",
-            "knee", "rawEchoPerSecond");
+            "knee",
+            "rawEchoPerSecond");
 
     private final List<LoadRow> rows;
 
@@ -74,8 +74,8 @@ public final class LoadReport implements Report {
                     .orElse(List.of("-", "-", "-", "-", "-")));
             texts.add(row.knee() ? "knee" : "-");
             OptionalDouble raw = row.rawEchoPerSecond();
-texts.add(raw.isPresent() ? Long.toString(Math.round(raw.getAsDouble())) : "-");
-table.add(texts);
+            texts.add(raw.isPresent() ? Long.toString(Math.round(raw.getAsDouble())) : "-");
+            table.add(texts);
         }
         return table;
     }

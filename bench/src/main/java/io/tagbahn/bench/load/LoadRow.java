@@ -23,7 +23,8 @@ public record LoadRow(
         int inFlight,
         OptionalDouble ratePerSecond,
         LoopOutcome outcome,
-        LoopOutcome echo, OptionalDouble rawEchoPerSecond,
+        LoopOutcome echo,
+        OptionalDouble rawEchoPerSecond,
         Optional<NodesUse> nodes,
         boolean knee) {
 
@@ -50,6 +51,7 @@ public record LoadRow(
     }
 
     LoadRow asKnee() {
-        return new LoadRow(mix, tagsPerCall, connections, inFlight, ratePerSecond, outcome, echo, rawEchoPerSecond, nodes, true);
+        return new LoadRow(
+                mix, tagsPerCall, connections, inFlight, ratePerSecond, outcome, echo, rawEchoPerSecond, nodes, true);
     }
 }

@@ -25,9 +25,9 @@ final class Offered {
     long good;
 
     /** Those of them that came before the end of the first rate: what was worked off later is no goodput of it. */
-long goodDuring;
+    long goodDuring;
 
-long refused;
+    long refused;
     long timedOut;
 
     /** Requests that could not be sent, as the connection took no more. */
@@ -91,7 +91,8 @@ long refused;
                 Long.toString(failed),
                 text(dueInSlot),
                 text(goodInSlot),
-                Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)), Long.toString(goodDuring));
+                Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)),
+                Long.toString(goodDuring));
     }
 
     private static String text(long[] numbers) {
@@ -113,7 +114,7 @@ long refused;
         offered.unsent = Long.parseLong(words[5]);
         offered.keptBack = Long.parseLong(words[6]);
         offered.failed = Long.parseLong(words[7]);
-offered.goodDuring = Long.parseLong(words[11]);
+        offered.goodDuring = Long.parseLong(words[11]);
         try {
             offered.latencyNanos.add(Histogram.decodeFromCompressedByteBuffer(
                     ByteBuffer.wrap(Base64.getDecoder().decode(words[10])), 0));

@@ -20,9 +20,11 @@ record OfferedLoad(
         return new OfferedLoad(length, perSecond, 0, after, afterPerSecond, manners);
     }
 
-    OfferedLoad closedForAsLong(int calls) { return new OfferedLoad(length, 0, calls, after, 0, Manners.QUIET); }
+    OfferedLoad closedForAsLong(int calls) {
+        return new OfferedLoad(length, 0, calls, after, 0, Manners.QUIET);
+    }
 
-boolean isClosed() {
+    boolean isClosed() {
         return inFlight > 0;
     }
 

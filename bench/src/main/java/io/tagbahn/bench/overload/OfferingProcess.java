@@ -50,9 +50,11 @@ final class OfferingProcess implements AutoCloseable {
         return process.pid();
     }
 
-    void begin(OfferedLoad load) throws IOException { process.say(load.line()); }
+    void begin(OfferedLoad load) throws IOException {
+        process.say(load.line());
+    }
 
-Offered end() throws IOException {
+    Offered end() throws IOException {
         return Offered.of(process.answer("done"));
     }
 

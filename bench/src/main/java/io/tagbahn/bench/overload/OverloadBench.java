@@ -3,30 +3,16 @@ package io.tagbahn.bench.overload;
 
 import io.tagbahn.bench.CountingCluster;
 import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.bench.RunningCluster.RunningNode;
-import io.tagbahn.bench.WireCall;
-import io.tagbahn.model.HostPort;
-import io.tagbahn.model.RegisterMode;
-import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.Tag;
-import io.tagbahn.rpc.RpcClient;
-import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.Random;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -41,12 +27,12 @@ import java.util.stream.IntStream;
 public final class OverloadBench {
 
     private static final int IN_FLIGHT = 16;
-    
+
     private static final double AFTER = 0.5;
     /** From so many times as much on, nodes never have time to spare. */
-private static final double SATURATED = 2;
+    private static final double SATURATED = 2;
 
-/** A slot in which as many were answered counts as normal. */
+    /** A slot in which as many were answered counts as normal. */
     private static final double NORMAL_SHARE = 0.99;
 
     private final OverloadPlan plan;
@@ -56,29 +42,29 @@ private static final double SATURATED = 2;
     private final boolean pinned;
     private final List<OverloadRow> rows = new ArrayList<>();
     private Level level = new Level(0, 1);
-private double answerMicros;
-private double answersLost;
-private long refusals;
+    private double answerMicros;
+    private double answersLost;
+    private long refusals;
 
-/**
- * What closed loops on both clusters came to.
- *
- * @param perSecond answers of the one that is measured
- * @param parity those for each of the twin's: two JVMs differ by up to a tenth, and stay that way
- */
-private record Level(double perSecond, double parity) {}
+    /**
+     * What closed loops on both clusters came to.
+     *
+     * @param perSecond answers of the one that is measured
+     * @param parity those for each of the twin's: two JVMs differ by up to a tenth, and stay that way
+     */
+    private record Level(double perSecond, double parity) {}
 
-private record Both(Offered measured, Offered twin) {}
+    private record Both(Offered measured, Offered twin) {}
 
-private record Twins(Rig measured, Rig twin) {
-Both offer(OfferedLoad load, OfferedLoad ofTwin) throws IOException {
-twin.offering().begin(ofTwin);
-measured.offering().begin(load);
-return new Both(measured.offering().end(), twin.offering().end());
-}
-}
+    private record Twins(Rig measured, Rig twin) {
+        Both offer(OfferedLoad load, OfferedLoad ofTwin) throws IOException {
+            twin.offering().begin(ofTwin);
+            measured.offering().begin(load);
+            return new Both(measured.offering().end(), twin.offering().end());
+        }
+    }
 
-private OverloadBench(OverloadPlan plan, Path folder, long generation, Consumer<String> progress) {
+    private OverloadBench(OverloadPlan plan, Path folder, long generation, Consumer<String> progress) {
         this.plan = plan;
         this.folder = folder;
         this.generation = generation;
@@ -107,91 +93,120 @@ private OverloadBench(OverloadPlan plan, Path folder, long generation, Consumer<
         progress.accept(
                 "starting " + plan.nodes() + " nodes that refuse " + (enforced ? "what is too much" : "nothing"));
         try (RpcLoops loops = RpcLoops.start("overload", 1, System::nanoTime);
-Rig measured = Rig.around(cluster(enforced, "measured"), plan, loops, generation);
-Rig twin = Rig.around(cluster(enforced, "twin"), plan, loops, generation);
-Leases leases = Leases.start(measured.client(), plan.leases(), OverloadPlan.LEASE, generation)) {
-Twins twins = new Twins(measured, twin);
-warmUp(twins, enforced);
-if (pinned) { measured.pin(); twin.pin(); }
-Duration before = cpu(measured.cluster());
-level = level(twins);
-answerMicros = cpu(measured.cluster()).minus(before).toNanos() / 1e3 / (level.perSecond() * seconds(levelLength()));
-progress.accept(Math.round(level.perSecond()) + " calls a second can be sustained beside the twin");
-for (Manners manners : all) { rounds(enforced, manners, twins, leases); }
-} finally {
-if (pinned) { Pinning.release(); }
-}
-}
+                Rig measured = Rig.around(cluster(enforced, "measured"), plan, loops, generation);
+                Rig twin = Rig.around(cluster(enforced, "twin"), plan, loops, generation);
+                Leases leases = Leases.start(measured.client(), plan.leases(), OverloadPlan.LEASE, generation)) {
+            Twins twins = new Twins(measured, twin);
+            warmUp(twins, enforced);
+            if (pinned) {
+                measured.pin();
+                twin.pin();
+            }
+            Duration before = cpu(measured.cluster());
+            level = level(twins);
+            answerMicros = cpu(measured.cluster()).minus(before).toNanos()
+                    / 1e3
+                    / (level.perSecond() * seconds(levelLength()));
+            progress.accept(Math.round(level.perSecond()) + " calls a second can be sustained beside the twin");
+            for (Manners manners : all) {
+                rounds(enforced, manners, twins, leases);
+            }
+        } finally {
+            if (pinned) {
+                Pinning.release();
+            }
+        }
+    }
 
-private CountingCluster cluster(boolean enforced, String name) {
-List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
-if (pinned) { jvm.add("-XX:ActiveProcessorCount=1"); }
-String mode = enforced ? "enforce" : "off";
-List<String> settings = List.of("admission.mode=" + mode, "cluster.hot-reads-per-second=" + plan.hotReadsPerSecond());
-return CountingCluster.start(plan.nodes(), plan.replicas(), jvm, settings, folder.resolve(mode).resolve(name));
-}
+    private CountingCluster cluster(boolean enforced, String name) {
+        List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
+        if (pinned) {
+            jvm.add("-XX:ActiveProcessorCount=1");
+        }
+        String mode = enforced ? "enforce" : "off";
+        List<String> settings =
+                List.of("admission.mode=" + mode, "cluster.hot-reads-per-second=" + plan.hotReadsPerSecond());
+        return CountingCluster.start(
+                plan.nodes(),
+                plan.replicas(),
+                jvm,
+                settings,
+                folder.resolve(mode).resolve(name));
+    }
 
-private void warmUp(Twins twins, boolean enforced) throws IOException {
-progress.accept("warming up");
-OfferedLoad closed = OfferedLoad.closed(plan.warmUp(), IN_FLIGHT);
-long good = twins.offer(closed, closed).measured().good;
-if (enforced) {
-// What was compiled for answers alone is compiled anew once there are refusals.
-double rate = 4.0 * Math.max(1, good) / seconds(plan.warmUp());
-OfferedLoad open = OfferedLoad.open(plan.warmUp(), rate, Duration.ZERO, 1, Manners.QUIET);
-twins.offer(open, open);
-}
-}
+    private void warmUp(Twins twins, boolean enforced) throws IOException {
+        progress.accept("warming up");
+        OfferedLoad closed = OfferedLoad.closed(plan.warmUp(), IN_FLIGHT);
+        long good = twins.offer(closed, closed).measured().good;
+        if (enforced) {
+            // What was compiled for answers alone is compiled anew once there are refusals.
+            double rate = 4.0 * Math.max(1, good) / seconds(plan.warmUp());
+            OfferedLoad open = OfferedLoad.open(plan.warmUp(), rate, Duration.ZERO, 1, Manners.QUIET);
+            twins.offer(open, open);
+        }
+    }
 
-private Level level(Twins twins) throws IOException {
-OfferedLoad closed = OfferedLoad.closed(levelLength(), IN_FLIGHT);
-Both both = twins.offer(closed, closed);
-double good = Math.max(1, both.measured().goodDuring);
-return new Level(good / seconds(levelLength()), good / Math.max(1, both.twin().goodDuring));
-}
+    private Level level(Twins twins) throws IOException {
+        OfferedLoad closed = OfferedLoad.closed(levelLength(), IN_FLIGHT);
+        Both both = twins.offer(closed, closed);
+        double good = Math.max(1, both.measured().goodDuring);
+        return new Level(good / seconds(levelLength()), good / Math.max(1, both.twin().goodDuring));
+    }
 
-private Duration levelLength() { return plan.length().dividedBy(4); }
+    private Duration levelLength() {
+        return plan.length().dividedBy(4);
+    }
 
-private static double seconds(Duration time) { return time.toNanos() / 1e9; }
+    private static double seconds(Duration time) {
+        return time.toNanos() / 1e9;
+    }
 
-private void rounds(boolean enforced, Manners manners, Twins twins, Leases leases) throws IOException {
-Map<Double, List<OverloadRow>> byTimes = new LinkedHashMap<>();
-for (int round = 0; round < (manners == Manners.OBEDIENT ? plan.rounds() : 1); round++) {
-for (double times : plan.times()) { byTimes.computeIfAbsent(times, none -> new ArrayList<>()).add(row(enforced, manners, times, twins, leases)); } }
-byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
-}
+    private void rounds(boolean enforced, Manners manners, Twins twins, Leases leases) throws IOException {
+        Map<Double, List<OverloadRow>> byTimes = new LinkedHashMap<>();
+        for (int round = 0; round < (manners == Manners.OBEDIENT ? plan.rounds() : 1); round++) {
+            for (double times : plan.times()) {
+                byTimes.computeIfAbsent(times, none -> new ArrayList<>())
+                        .add(row(enforced, manners, times, twins, leases));
+            }
+        }
+        byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
+    }
 
-private OverloadRow row(boolean enforced, Manners manners, double times, Twins twins, Leases leases) throws IOException {
-Level before = level;
-double rate = times * before.perSecond();
-progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times as much");
-long beats = leases.beats();
-long beatFailures = leases.failures();
-int lost = leases.lost();
-List<Duration> cpuBefore = twins.measured().cluster().cpu();
-OfferedLoad load = OfferedLoad.open(plan.length(), rate, plan.after(), AFTER * before.perSecond(), manners);
-Both both = twins.offer(load, load.closedForAsLong(IN_FLIGHT));
-Offered offered = both.measured();
-List<Double> nodeMicros = cpuMicros(cpuBefore, twins.measured().cluster().cpu());
-double cpuMicros = nodeMicros.stream().mapToDouble(each -> each).sum();
-if (enforced) { // nodes that refuse nothing don't recover to tell it
-level = level(twins);
-}
-double possible = both.twin().goodDuring * (before.parity() + level.parity()) / 2;
-if (enforced && times >= SATURATED) {
-answersLost += possible - offered.goodDuring;
-refusals += offered.refused;
-}
-double seconds = seconds(plan.length());
+    private OverloadRow row(boolean enforced, Manners manners, double times, Twins twins, Leases leases)
+            throws IOException {
+        Level before = level;
+        double rate = times * before.perSecond();
+        progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times as much");
+        long beats = leases.beats();
+        long beatFailures = leases.failures();
+        int lost = leases.lost();
+        List<Duration> cpuBefore = twins.measured().cluster().cpu();
+        OfferedLoad load = OfferedLoad.open(plan.length(), rate, plan.after(), AFTER * before.perSecond(), manners);
+        Both both = twins.offer(load, load.closedForAsLong(IN_FLIGHT));
+        Offered offered = both.measured();
+        List<Double> nodeMicros =
+                cpuMicros(cpuBefore, twins.measured().cluster().cpu());
+        double cpuMicros = nodeMicros.stream().mapToDouble(each -> each).sum();
+        if (enforced) { // nodes that refuse nothing don't recover to tell it
+            level = level(twins);
+        }
+        double possible = both.twin().goodDuring * (before.parity() + level.parity()) / 2;
+        if (enforced && times >= SATURATED) {
+            answersLost += possible - offered.goodDuring;
+            refusals += offered.refused;
+        }
+        double seconds = seconds(plan.length());
         int slots = (int) (plan.length().toMillis() / Offered.SLOT_MILLIS);
-        
+
         double all = seconds + seconds(plan.after());
         long beaten = leases.beats() - beats;
         return new OverloadRow(
                 enforced,
                 manners,
                 times,
-                possible / seconds, rate, offered.goodDuring / seconds,
+                possible / seconds,
+                rate,
+                offered.goodDuring / seconds,
                 offered.refused / all,
                 offered.timedOut / all,
                 offered.keptBack / all,
@@ -218,9 +233,11 @@ double seconds = seconds(plan.length());
     }
 
     /** What a refusal costs at most: all answers that saturated nodes fell short by are put down to refusals. */
-private double refusalMicros() { return answerMicros * Math.max(0, answersLost) / Math.max(1, refusals); }
+    private double refusalMicros() {
+        return answerMicros * Math.max(0, answersLost) / Math.max(1, refusals);
+    }
 
-private static Duration cpu(CountingCluster cluster) {
+    private static Duration cpu(CountingCluster cluster) {
         return cluster.cpu().stream().reduce(Duration.ZERO, Duration::plus);
     }
 
@@ -229,5 +246,4 @@ private static Duration cpu(CountingCluster cluster) {
                 .mapToObj(node -> after.get(node).minus(before.get(node)).toNanos() / 1e3)
                 .toList();
     }
-
 }

@@ -70,7 +70,8 @@ public record OverloadPlan(
                 Duration.ofMillis(500),
                 Duration.ofSeconds(12),
                 Duration.ofSeconds(8),
-                Duration.ofSeconds(3), 3);
+                Duration.ofSeconds(3),
+                3);
     }
 
     /** Enough to see the shapes. */

@@ -18,8 +18,8 @@ public record OverloadResults(double answerMicros, double refusalMicros, boolean
 
     /**
      * The best goodput under any load, a closed loop among them, where as many keep to the contract, as it would have been
- * while this row was measured.
-*/
+     * while this row was measured.
+     */
     public double bestPerSecond(OverloadRow row) {
         return row.sustainedPerSecond()
                 * rows.stream()

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 final class Pinning {
 
     /** As they were at first: a process that is held to some counts only those. */
-static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+    static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
-private static final int SECONDS_MAX = 10;
+    private static final int SECONDS_MAX = 10;
     private static final Pattern COMPILER = Pattern.compile("C[12] Compiler");
 
     private Pinning() {}
@@ -34,9 +34,11 @@ private static final int SECONDS_MAX = 10;
     }
 
     /** Lets this process use all processors again, and with it those that it starts from now on. */
-static boolean release() { return hold(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1)); }
+    static boolean release() {
+        return hold(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1));
+    }
 
-/** Holds the compilers of a JVM to other processors than its other threads. */
+    /** Holds the compilers of a JVM to other processors than its other threads. */
     static boolean holdCompilers(long pid, String processors) {
         return threads(pid).stream()
                 .filter(Pinning::isCompiler)

@@ -53,11 +53,11 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
     private boolean closedLoopRuns;
 
     /**
- * A call that will be made again.
- *
- * @param dueNanos from when its deadline and its latency count
- */
-private record Again(long atNanos, long dueNanos, int attempt, int slot) {}
+     * A call that will be made again.
+     *
+     * @param dueNanos from when its deadline and its latency count
+     */
+    private record Again(long atNanos, long dueNanos, int attempt, int slot) {}
 
     RawLoad(
             List<InetSocketAddress> nodes,
@@ -117,8 +117,8 @@ private record Again(long atNanos, long dueNanos, int attempt, int slot) {}
     }
 
     private void poll() throws IOException {
-if (selector.select(1) > 0) {
-nowNanos = ticker.getAsLong();
+        if (selector.select(1) > 0) {
+            nowNanos = ticker.getAsLong();
             for (SelectionKey key : selector.selectedKeys()) {
                 ((RawConnection) key.attachment()).read(this);
             }
@@ -160,7 +160,9 @@ nowNanos = ticker.getAsLong();
     private void callAgain() {
         while (!again.isEmpty() && again.element().atNanos() <= nowNanos) {
             Again call = again.remove();
-            if (load.manners() != Manners.OBEDIENT || throttle.admits()) { send(call.dueNanos(), call.attempt(), call.slot()); }
+            if (load.manners() != Manners.OBEDIENT || throttle.admits()) {
+                send(call.dueNanos(), call.attempt(), call.slot());
+            }
         }
     }
 
@@ -206,7 +208,7 @@ nowNanos = ticker.getAsLong();
             attempts[at] = 0;
             if (nowNanos - dueNanos[at] <= deadlineNanos) {
                 offered.good(slotOf[at], nowNanos - dueNanos[at]);
-offered.goodDuring += nowNanos - startNanos < load.length().toNanos() ? 1 : 0;
+                offered.goodDuring += nowNanos - startNanos < load.length().toNanos() ? 1 : 0;
                 accepted();
             } else {
                 offered.timedOut++;

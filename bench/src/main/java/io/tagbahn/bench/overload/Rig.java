@@ -1,81 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.overload;
 
-import io.tagbahn.bench.RunningCluster.RunningNode;
-
-import java.util.ArrayList;
-
-import io.tagbahn.rpc.RpcClient;
-
-import java.util.Arrays;
-
-import java.util.Collections;
-
-import io.tagbahn.rpc.RpcLoops;
-
-import java.util.List;
-
-import io.tagbahn.rpc.RpcClientConfig;
-
-import java.util.stream.IntStream;
-
-import java.net.InetSocketAddress;
-
-import java.util.concurrent.CompletableFuture;
-
-import java.util.Random;
-
-import io.tagbahn.model.RegisterMode;
-
-import io.tagbahn.model.Tag;
-
-import java.util.SplittableRandom;
-
-import io.tagbahn.bench.WireCall;
-
 import io.tagbahn.bench.CountingCluster;
-
+import io.tagbahn.bench.RunningCluster.RunningNode;
+import io.tagbahn.bench.WireCall;
 import io.tagbahn.model.HostPort;
-
+import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
-
+import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.RpcClient;
+import io.tagbahn.rpc.RpcClientConfig;
+import io.tagbahn.rpc.RpcLoops;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** A cluster that holds what will be asked for, and the process that puts load on it. */
 record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) implements AutoCloseable {
-private static final int AT_ONCE = 16;
+    private static final int AT_ONCE = 16;
 
-/** Questions that are asked in turn where some tags are asked for more than others; odd, for all connections get all. */
-private static final int ASKED_IN_TURN = 501;
+    /** Questions that are asked in turn where some tags are asked for more than others; odd, for all connections get all. */
+    private static final int ASKED_IN_TURN = 501;
 
-/** Takes the cluster over, also where it fails. */
-static Rig around(CountingCluster cluster, OverloadPlan plan, RpcLoops loops, long generation) throws IOException {
-List<HostPort> addresses = cluster.nodes().stream().map(RunningNode::address).toList();
-RpcClient client = RpcClient.create(loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1));
-try {
-register(client, plan, generation);
-return new Rig(cluster, client, OfferingProcess.start(addresses, OverloadPlan.CONNECTIONS, asked(plan), plan.deadline()));
-} catch (IOException | RuntimeException e) {
-client.close();
-cluster.close();
-throw e;
-}
-}
+    /** Takes the cluster over, also where it fails. */
+    static Rig around(CountingCluster cluster, OverloadPlan plan, RpcLoops loops, long generation) throws IOException {
+        List<HostPort> addresses =
+                cluster.nodes().stream().map(RunningNode::address).toList();
+        RpcClient client =
+                RpcClient.create(loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1));
+        try {
+            register(client, plan, generation);
+            return new Rig(
+                    cluster,
+                    client,
+                    OfferingProcess.start(addresses, OverloadPlan.CONNECTIONS, asked(plan), plan.deadline()));
+        } catch (IOException | RuntimeException e) {
+            client.close();
+            cluster.close();
+            throw e;
+        }
+    }
 
-/** Holds the nodes to the first processor, and what makes load to the others. */
-void pin() { String others = "1-" + (Pinning.PROCESSORS - 1);
-cluster.nodes().forEach(node -> { Pinning.hold(node.pid(), "0");
-// They take half of a processor for a minute whenever the load is of another kind.
-Pinning.holdCompilers(node.pid(), others); });
-Pinning.hold(offering.pid(), others);
-Pinning.hold(ProcessHandle.current().pid(), others);
-// Otherwise the load would keep heartbeats from being sent, which is not the nodes' doing.
-Pinning.giveWay(offering.pid()); }
+    /** Holds the nodes to the first processor, and what makes load to the others. */
+    void pin() {
+        String others = "1-" + (Pinning.PROCESSORS - 1);
+        cluster.nodes().forEach(node -> {
+            Pinning.hold(node.pid(), "0");
+            // They take half of a processor for a minute whenever the load is of another kind.
+            Pinning.holdCompilers(node.pid(), others);
+        });
+        Pinning.hold(offering.pid(), others);
+        Pinning.hold(ProcessHandle.current().pid(), others);
+        // Otherwise the load would keep heartbeats from being sent, which is not the nodes' doing.
+        Pinning.giveWay(offering.pid());
+    }
 
-@Override
-public void close() throws IOException {
-try (cluster; client) { offering.close(); }
-}
+    @Override
+    public void close() throws IOException {
+        try (cluster;
+                client) {
+            offering.close();
+        }
+    }
 
     /** What is asked for, one after the other and then from the beginning: each tag as often as its popularity says. */
     private static List<String> asked(OverloadPlan plan) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
-import java.util.OptionalDouble;
-
 import io.tagbahn.bench.plot.BarPlot;
 import io.tagbahn.bench.plot.BarPlot.Bar;
 import io.tagbahn.bench.plot.BarPlot.Series;
@@ -13,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 
 /** What was measured, for people, spreadsheets and browsers. */
 public final class ThesisReport implements Report {
@@ -31,7 +30,8 @@ public final class ThesisReport implements Report {
             "floorMillis",
             "timesFloor",
             "repeated",
-            "coldMillis", "singleToThis");
+            "coldMillis",
+            "singleToThis");
 
     private static final Map<String, String> TITLES = Map.of(
             "T2", "T2: registering all tags",
@@ -51,7 +51,7 @@ public final class ThesisReport implements Report {
         table.add(HEAD);
         for (ThesisRow row : rows) {
             Summary times = row.times();
-OptionalDouble ratio = row.singleToThis(rows);
+            OptionalDouble ratio = row.singleToThis(rows);
             table.add(List.of(
                     row.table(),
                     row.mode(),
@@ -66,7 +66,8 @@ OptionalDouble ratio = row.singleToThis(rows);
                     Figure.of(row.floorMillis()),
                     Figure.of(row.timesFloor()),
                     Integer.toString(row.repeated()),
-                    Figure.of(row.coldMillis()), ratio.isPresent() ? Figure.of(ratio.getAsDouble()) : "-"));
+                    Figure.of(row.coldMillis()),
+                    ratio.isPresent() ? Figure.of(ratio.getAsDouble()) : "-"));
         }
         return table;
     }

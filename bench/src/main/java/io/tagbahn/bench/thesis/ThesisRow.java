@@ -2,7 +2,6 @@
 package io.tagbahn.bench.thesis;
 
 import java.util.List;
-
 import java.util.OptionalDouble;
 
 /**
@@ -34,10 +33,12 @@ public record ThesisRow(
         return times.medianMillis() / floorMillis;
     }
 
-/** How many times as long the same takes with a call for each name; absent where there is no such way. */
-public OptionalDouble singleToThis(List<ThesisRow> all) {
-return all.stream().filter(other -> other.mode().equals("single") && other.table().equals(table()))
-.filter(other -> other.nodes == nodes && other.replicas == replicas)
-.mapToDouble(single -> single.times.medianMillis() / times.medianMillis()).findFirst();
-}
+    /** How many times as long the same takes with a call for each name; absent where there is no such way. */
+    public OptionalDouble singleToThis(List<ThesisRow> all) {
+        return all.stream()
+                .filter(other -> other.mode().equals("single") && other.table().equals(table()))
+                .filter(other -> other.nodes == nodes && other.replicas == replicas)
+                .mapToDouble(single -> single.times.medianMillis() / times.medianMillis())
+                .findFirst();
+    }
 }

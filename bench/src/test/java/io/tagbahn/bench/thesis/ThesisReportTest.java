@@ -57,11 +57,19 @@ final class ThesisReportTest {
         assertThat(html.replace("http://www.w3.org/2000/svg", "")).doesNotContain("http");
     }
 
-@Test
-void eachRowIsComparedWithTheSingleNamesOfItsTableAndCluster() {
-List<ThesisRow> rows = List.of(row(Experiment.REGISTER_SINGLE, 2, 20), row(Experiment.REGISTER_SINGLE, 5, 30), row(Experiment.REGISTER_AT_ONCE, 5, 4), row(Experiment.LIST, 5, 1));
-assertThat(new ThesisReport(rows).table()).extracting(line -> line.get(line.size() - 1)).containsExactly("singleToThis", "1", "1", "7.5", "-");
-}
+    @Test
+    void eachRowIsComparedWithTheSingleNamesOfItsTableAndCluster() {
+        List<ThesisRow> rows = List.of(
+                row(Experiment.REGISTER_SINGLE, 2, 20),
+                row(Experiment.REGISTER_SINGLE, 5, 30),
+                row(Experiment.REGISTER_AT_ONCE, 5, 4),
+                row(Experiment.LIST, 5, 1));
+        assertThat(new ThesisReport(rows).table())
+                .extracting(line -> line.get(line.size() - 1))
+                .containsExactly("singleToThis", "1", "1", "7.5", "-");
+    }
 
-private static ThesisRow row(Experiment experiment, int nodes, double millis) { return new ThesisRow(experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0), 1, 0, 1); }
+    private static ThesisRow row(Experiment experiment, int nodes, double millis) {
+        return new ThesisRow(experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0), 1, 0, 1);
+    }
 }

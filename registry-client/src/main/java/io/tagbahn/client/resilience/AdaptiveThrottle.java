@@ -57,12 +57,14 @@ public final class AdaptiveThrottle {
     }
 
     /**
- * One and a half times what is accepted, for a server whose answers cost so little that its rejections count. With
- * half a second for the recent part it ends as soon as the {@linkplain #standard standard} one.
- */
-public static AdaptiveThrottle tight(LongSupplier nanos, RandomGenerator random) { return new AdaptiveThrottle(1.5, Duration.ofMinutes(2), Duration.ofMillis(500), nanos, random); }
+     * One and a half times what is accepted, for a server whose answers cost so little that its rejections count. With
+     * half a second for the recent part it ends as soon as the {@linkplain #standard standard} one.
+     */
+    public static AdaptiveThrottle tight(LongSupplier nanos, RandomGenerator random) {
+        return new AdaptiveThrottle(1.5, Duration.ofMinutes(2), Duration.ofMillis(500), nanos, random);
+    }
 
-/** Whether a request may be sent; one that may not is counted by this, one that may by its outcome. */
+    /** Whether a request may be sent; one that may not is counted by this, one that may by its outcome. */
     public synchronized boolean admits() {
         double refused = refusedShare();
         if (refused <= 0 || random.nextDouble() >= refused) {
@@ -85,12 +87,14 @@ public static AdaptiveThrottle tight(LongSupplier nanos, RandomGenerator random)
     }
 
     /**
- * Whether enough requests were accepted of late for this to know how many may be sent. Such a caller meets a
- * rejection every moment of an overload: were it to pause for each, it would leave its share unused.
- */
-public synchronized boolean knowsItsShare() { return recent.sum(ACCEPTS, nanos.getAsLong()) >= REQUESTS_MIN; }
+     * Whether enough requests were accepted of late for this to know how many may be sent. Such a caller meets a
+     * rejection every moment of an overload: were it to pause for each, it would leave its share unused.
+     */
+    public synchronized boolean knowsItsShare() {
+        return recent.sum(ACCEPTS, nanos.getAsLong()) >= REQUESTS_MIN;
+    }
 
-/** The share of requests that are refused at the moment, 0..1. */
+    /** The share of requests that are refused at the moment, 0..1. */
     public synchronized double refusedShare() {
         long now = nanos.getAsLong();
         return whole.sum(REQUESTS, now) < REQUESTS_MIN

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 /** Callers in stepped time, and hosts that do as a test says; no test may leave a call pending. */
 abstract class CallerFixture {
 
-    static final RetryConfig AT_ONCE =
-            RetryConfig.defaults().withBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
+    static final RetryConfig AT_ONCE = RetryConfig.defaults().withBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
 
     final SteppedTime time = new SteppedTime(-5);
     final TestingHosts list = new TestingHosts();

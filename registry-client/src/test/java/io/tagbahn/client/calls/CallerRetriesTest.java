@@ -103,7 +103,10 @@ final class CallerRetriesTest extends CallerFixture {
 
     @Test
     void hostsAnswerIsNotRepeatedEvenWhereItIsFailure() {
-        Caller caller = caller(CallerConfig.defaults(), error -> error instanceof NoSuchElementException ? FailureKind.ANSWERED : FailureKind.of(error), CallListener.NONE);
+        Caller caller = caller(
+                CallerConfig.defaults(),
+                error -> error instanceof NoSuchElementException ? FailureKind.ANSWERED : FailureKind.of(error),
+                CallListener.NONE);
         list.list(TestingHosts.hosts(3));
         CompletableFuture<String> answer =
                 call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NoSuchElementException("no such book")));

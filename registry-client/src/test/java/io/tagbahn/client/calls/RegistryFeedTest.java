@@ -47,9 +47,12 @@ final class RegistryFeedTest {
 
     private Node node(String dataDir, int port) {
         return Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:" + port,
-                "cluster.listen", "127.0.0.1:0",
-                "node.data-dir", folder.resolve(dataDir).toString())));
+                "node.listen",
+                "127.0.0.1:" + port,
+                "cluster.listen",
+                "127.0.0.1:0",
+                "node.data-dir",
+                folder.resolve(dataDir).toString())));
     }
 
     @AfterEach

@@ -137,7 +137,8 @@ public final class Demands {
     /** @throws io.tagbahn.model.Unauthorized where what is registered is outside a caller's limits */
     public static void touch(Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
         // What it is registered under is not for this caller to read.
-        if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), closure).isPresent()) {
+        if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), closure)
+                .isPresent()) {
             throw caller.refusal("may not touch instance " + stored.id() + ": it is limited" + of(caller.limits()));
         }
     }

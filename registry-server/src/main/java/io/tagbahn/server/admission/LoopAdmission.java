@@ -34,7 +34,7 @@ public final class LoopAdmission {
     private static final double BUSY_SHARE = 0.9;
 
     /** Far behind, a thread refuses nearly all: callers go on sending all they have until the refusals reach them. */
-private static final double TRIM_MIN = 0.2;
+    private static final double TRIM_MIN = 0.2;
 
     private static final double TRIM_MAX = 1.3;
     private static final double TRIM_GAIN = 0.5;

@@ -41,7 +41,9 @@ public record Registered(
         boolean said = record.word().status() != InstanceStatus.UP;
         return new Registered(
                 record.instance(),
-                record.entries().stream().filter(entry -> !entry.equals(name) && mayRead.test(entry)).toList(),
+                record.entries().stream()
+                        .filter(entry -> !entry.equals(name) && mayRead.test(entry))
+                        .toList(),
                 record.generation(),
                 Duration.ofMillis(record.leaseMillis()),
                 Duration.ofMillis(record.leftMillis()),

@@ -197,7 +197,8 @@ public final class RegistryService {
                 }));
         // A service that takes its leave names the generation that it holds.
         return lease.generation() == 0 || gate.isOfOperator(context)
-                ? gate.audited("deregister", Map.of("instance", lease.instanceId().value()), context, done)
+                ? gate.audited(
+                        "deregister", Map.of("instance", lease.instanceId().value()), context, done)
                 : done;
     }
 

@@ -22,5 +22,7 @@ public record TraceTerms(URI endpoint, double share, int spansQueuedMax) {
         }
     }
 
-boolean isZipkin() { return endpoint.getPath().endsWith("/api/v2/spans"); }
+    boolean isZipkin() {
+        return endpoint.getPath().endsWith("/api/v2/spans");
+    }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.trace;
 
-import io.opentelemetry.sdk.trace.export.SpanExporter;
-
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
@@ -14,6 +12,7 @@ import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class Tracing implements AutoCloseable {
 
     static final String SERVICE = "tagbahn";
 
-private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
     private static final int BATCH_MAX = 512;
     private static final String TRACE_PARENT = "traceparent";
@@ -53,8 +52,13 @@ private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
     /** @param node the id of this node, and its version */
     public Tracing(TraceTerms terms, String node, String version) {
         this.node = node;
-        SpanExporter exporter = terms.isZipkin() ? new ZipkinExporter(terms.endpoint(), SEND_TIMEOUT) : OtlpHttpSpanExporter.builder().setEndpoint(terms.endpoint().toString()).setTimeout(SEND_TIMEOUT).build();
-this.provider = SdkTracerProvider.builder()
+        SpanExporter exporter = terms.isZipkin()
+                ? new ZipkinExporter(terms.endpoint(), SEND_TIMEOUT)
+                : OtlpHttpSpanExporter.builder()
+                        .setEndpoint(terms.endpoint().toString())
+                        .setTimeout(SEND_TIMEOUT)
+                        .build();
+        this.provider = SdkTracerProvider.builder()
                 .setResource(Resource.builder()
                         .put("service.name", SERVICE)
                         .put("service.instance.id", node)

@@ -458,7 +458,8 @@ class AccessTest {
         await().until(() -> limited.names().equals(List.of("m1", "m3")));
         String cursor = limited.calls.call(
                 "serviceNames",
-                new Discovery.serviceNames_args(new ServiceNamesQuery().setLimit(1).setContext(limited.context())),
+                new Discovery.serviceNames_args(
+                        new ServiceNamesQuery().setLimit(1).setContext(limited.context())),
                 Discovery.serviceNames_result::new,
                 result -> result.getSuccess().getNextCursor());
         assertThat(Base64.getUrlDecoder().decode(cursor.substring("1.".length())))

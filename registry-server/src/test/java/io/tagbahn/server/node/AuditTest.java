@@ -71,7 +71,9 @@ class AuditTest {
             caller.putOntology(new PutOntologyQuery(WORKS, ByteBuffer.wrap(DOCUMENT), "text/turtle"));
             assertThatThrownBy(() -> caller.putOntology(WORKS, "not turtle")).isInstanceOf(InvalidArgument.class);
             caller.removeOntology(WORKS);
-            caller.deregister("own", caller.register(instance("own", "books", "10.0.0.2", 80)).getGeneration());
+            caller.deregister(
+                    "own",
+                    caller.register(instance("own", "books", "10.0.0.2", 80)).getGeneration());
             caller.deregister("i1", 0);
         }
 
@@ -112,8 +114,11 @@ class AuditTest {
 
         List<JsonNode> written = written();
         assertThat(written)
-                .extracting(entry -> entry.get("operation").asText() + " by " + entry.get("who").asText())
-                .containsExactly("bootstrapToken by bootstrap", "deregister by " + first.token().id());
+                .extracting(entry -> entry.get("operation").asText() + " by "
+                        + entry.get("who").asText())
+                .containsExactly(
+                        "bootstrapToken by bootstrap",
+                        "deregister by " + first.token().id());
         assertThat(written.get(0).get("token").asText()).isEqualTo(first.token().id());
     }
 

@@ -203,7 +203,9 @@ class HealthCheckingTest {
         TestingCluster.eventually(
                 () -> listed("a", "web").path("health").asText().equals("FAILING"));
         String failing = "SELECT ?i { ?i <https://tagbahn.io/ns#healthReason> ?why }";
-        assertThat(http.get("/v1/sparql?query=" + TestingWeb.encoded(failing)).response().body())
+        assertThat(http.get("/v1/sparql?query=" + TestingWeb.encoded(failing))
+                        .response()
+                        .body())
                 .contains("urn:tagbahn:instance:web");
         for (String wrong : List.of(
                 "\"kind\":\"udp\"",

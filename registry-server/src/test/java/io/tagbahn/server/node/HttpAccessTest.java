@@ -127,9 +127,14 @@ final class HttpAccessTest {
     @Test
     void everyOperationOfTheDocumentIsAskedFor() {
         List<String> documented = new ArrayList<>();
-        web.get("/v1/openapi.json").json().path("paths").properties().forEach(path -> path.getValue()
-                .fieldNames()
-                .forEachRemaining(method -> documented.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        web.get("/v1/openapi.json")
+                .json()
+                .path("paths")
+                .properties()
+                .forEach(path -> path.getValue()
+                        .fieldNames()
+                        .forEachRemaining(
+                                method -> documented.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
         assertThat(documented).isNotEmpty();
         assertThat(calls()).extracting(Call::operation).containsAll(documented);
     }
@@ -141,10 +146,12 @@ final class HttpAccessTest {
                         .status())
                 .isEqualTo(200);
         String[] operation = call.operation().split(" ", 2);
-        String path = operation[1].replace("{id}", "p").replace("{name}", "payments").replace("{iri}", encoded("urn:none"));
+        String path =
+                operation[1].replace("{id}", "p").replace("{name}", "payments").replace("{iri}", encoded("urn:none"));
 
         assertThat(List.of(NO_TOKEN, limited, full))
-                .extracting(token -> send(operation[0], path + call.query(), call.body(), token).status())
+                .extracting(token -> send(operation[0], path + call.query(), call.body(), token)
+                        .status())
                 .containsExactly(call.ofNone(), call.ofLimited(), call.ofFull());
     }
 
@@ -157,7 +164,8 @@ final class HttpAccessTest {
     }
 
     private static int statusOfStream(String path, String token) throws IOException, InterruptedException {
-        HttpRequest request = request(path, token).header("accept", "text/event-stream").build();
+        HttpRequest request =
+                request(path, token).header("accept", "text/event-stream").build();
         HttpResponse<InputStream> response = web.client().send(request, HttpResponse.BodyHandlers.ofInputStream());
         response.body().close();
         return response.statusCode();
@@ -176,7 +184,8 @@ final class HttpAccessTest {
             })
     void tagOutsideTheLimitsIsNotTold(String path) {
         await().pollDelay(Duration.ZERO)
-                .untilAsserted(() -> assertThat(get(path, full).response().body()).contains(NS + "Work"));
+                .untilAsserted(
+                        () -> assertThat(get(path, full).response().body()).contains(NS + "Work"));
         Answer answer = get(path, limited);
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.response().body()).doesNotContain(NS + "Work");
@@ -184,8 +193,14 @@ final class HttpAccessTest {
 
     @Test
     void tagOutsideTheLimitsIsGivenAwayByNoFilterAndNoRefusal() {
-        assertThat(get("/v1/instances?tag=" + encoded(NS + "Book"), limited).json().get("instances")).hasSize(1);
-        assertThat(get("/v1/instances?tag=" + encoded(NS + "Work"), limited).json().get("instances")).isEmpty();
+        assertThat(get("/v1/instances?tag=" + encoded(NS + "Book"), limited)
+                        .json()
+                        .get("instances"))
+                .hasSize(1);
+        assertThat(get("/v1/instances?tag=" + encoded(NS + "Work"), limited)
+                        .json()
+                        .get("instances"))
+                .isEmpty();
         Answer refused = send("DELETE", "/v1/instances/s", "", limited);
         assertThat(refused.status()).isEqualTo(403);
         assertThat(refused.response().body()).doesNotContain(NS + "Work");
@@ -193,6 +208,7 @@ final class HttpAccessTest {
 
     @Test
     void tokenThatNobodyMadeIsRefused() {
-        assertThat(get("/v1/members", "tgb_aaaaaaaaaa_" + "b".repeat(32)).problem()).isEqualTo("bad-token");
+        assertThat(get("/v1/members", "tgb_aaaaaaaaaa_" + "b".repeat(32)).problem())
+                .isEqualTo("bad-token");
     }
 }

@@ -201,8 +201,10 @@ final class HttpApiTest {
     void listingIsFilteredByATagInAnySpelling() {
         register("a", "s", ",'tags':['<urn:s> <urn:p> <urn:o>']");
 
-        assertThat(ids(list("/v1/instances?tag=" + encoded("<urn:s>   <urn:p> <urn:o>")))).containsExactly("a");
-        assertThat(web.get("/v1/instances?tag=" + encoded("<urn:s> <urn:p")).status()).isEqualTo(400);
+        assertThat(ids(list("/v1/instances?tag=" + encoded("<urn:s>   <urn:p> <urn:o>"))))
+                .containsExactly("a");
+        assertThat(web.get("/v1/instances?tag=" + encoded("<urn:s> <urn:p")).status())
+                .isEqualTo(400);
     }
 
     @Test

@@ -23,8 +23,8 @@ class ScrapeFaultsTest {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
             // So many leases end together that the node holds them.
             for (int i = 0; i < 25; i++) {
-                caller.register(
-                        new RegisterQuery(instance("i" + i, "s", "10.0.0.1", 80 + i), List.of("t")).setLeaseMillis(100));
+                caller.register(new RegisterQuery(instance("i" + i, "s", "10.0.0.1", 80 + i), List.of("t"))
+                        .setLeaseMillis(100));
             }
             await().until(() -> web.get("/v1/instances").json().path("degraded").asBoolean());
 

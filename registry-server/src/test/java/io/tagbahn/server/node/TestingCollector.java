@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import zipkin2.codec.SpanBytesDecoder;
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
@@ -15,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPInputStream;
+import zipkin2.codec.SpanBytesDecoder;
 
 /** A collector of traces that takes OTLP over HTTP, and Zipkin's form, and keeps what it is sent. */
 final class TestingCollector implements AutoCloseable {
@@ -24,7 +23,7 @@ final class TestingCollector implements AutoCloseable {
 
     private final List<zipkin2.Span> zipkinSpans = new CopyOnWriteArrayList<>();
 
-TestingCollector() {
+    TestingCollector() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
@@ -32,7 +31,7 @@ TestingCollector() {
         }
         server.createContext("/v1/traces", this::take);
         server.createContext("/api/v2/spans", this::takeAsZipkin);
-server.start();
+        server.start();
     }
 
     String endpoint() {
@@ -51,13 +50,17 @@ server.start();
     }
 
     private void takeAsZipkin(HttpExchange exchange) throws IOException {
-zipkinSpans.addAll(SpanBytesDecoder.JSON_V2.decodeList(exchange.getRequestBody().readAllBytes()));
-exchange.sendResponseHeaders(202, -1);
-exchange.close(); }
+        zipkinSpans.addAll(
+                SpanBytesDecoder.JSON_V2.decodeList(exchange.getRequestBody().readAllBytes()));
+        exchange.sendResponseHeaders(202, -1);
+        exchange.close();
+    }
 
-List<zipkin2.Span> zipkinSpans() { return List.copyOf(zipkinSpans); }
+    List<zipkin2.Span> zipkinSpans() {
+        return List.copyOf(zipkinSpans);
+    }
 
-/** What has come so far. */
+    /** What has come so far. */
     List<Span> spans() {
         return List.copyOf(spans);
     }

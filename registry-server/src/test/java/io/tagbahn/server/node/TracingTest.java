@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.model.InvalidArgument;
-
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.RegisterQuery;
@@ -200,22 +199,24 @@ class TracingTest {
         }
     }
 
-@Test
-void zipkinIsSentSpansInItsOwnForm() {
-String endpoint = collector.endpoint().replace("/v1/traces", "/api/v2/spans");
-cluster = new TestingCluster(folder, 1, Map.of("trace.endpoint", endpoint));
-cluster.start("n1");
+    @Test
+    void zipkinIsSentSpansInItsOwnForm() {
+        String endpoint = collector.endpoint().replace("/v1/traces", "/api/v2/spans");
+        cluster = new TestingCluster(folder, 1, Map.of("trace.endpoint", endpoint));
+        cluster.start("n1");
 
-assertThatThrownBy(() -> cluster.at("n1").semanticDiscover(new SemanticQuery("<no").setContext(context(1, "01")))).isInstanceOf(InvalidArgument.class);
+        assertThatThrownBy(
+                        () -> cluster.at("n1").semanticDiscover(new SemanticQuery("<no").setContext(context(1, "01"))))
+                .isInstanceOf(InvalidArgument.class);
 
-eventually(() -> !collector.zipkinSpans().isEmpty());
-assertThat(collector.zipkinSpans()).singleElement().satisfies(span -> {
-assertThat(span.traceId()).isEqualTo(zipkin2.Span.normalizeTraceId(traceId(1)));
-assertThat(span.parentId()).isEqualTo(CLIENT_SPAN);
-assertThat(span.name()).isEqualTo("semanticdiscover");
-assertThat(span.localServiceName()).isEqualTo("tagbahn");
-assertThat(span.kind()).isEqualTo(zipkin2.Span.Kind.SERVER);
-assertThat(span.tags()).containsEntry("tagbahn.node", "n1").containsKey("error");
-});
-}
+        eventually(() -> !collector.zipkinSpans().isEmpty());
+        assertThat(collector.zipkinSpans()).singleElement().satisfies(span -> {
+            assertThat(span.traceId()).isEqualTo(zipkin2.Span.normalizeTraceId(traceId(1)));
+            assertThat(span.parentId()).isEqualTo(CLIENT_SPAN);
+            assertThat(span.name()).isEqualTo("semanticdiscover");
+            assertThat(span.localServiceName()).isEqualTo("tagbahn");
+            assertThat(span.kind()).isEqualTo(zipkin2.Span.Kind.SERVER);
+            assertThat(span.tags()).containsEntry("tagbahn.node", "n1").containsKey("error");
+        });
+    }
 }

@@ -236,7 +236,11 @@ final class Exchange {
         if (asked == null) {
             throw new IllegalArgumentException("a request without a target is not begun");
         }
-        CallContext context = at.route().kind().criticality().map(usual -> admitted(usual, told)).orElse(told);
+        CallContext context = at.route()
+                .kind()
+                .criticality()
+                .map(usual -> admitted(usual, told))
+                .orElse(told);
         // Whoever changes something may have it written down where that came from.
         CallContext known = request.method().equals(HttpMethod.GET) ? context : context.withFrom(FrontDoor.shown(peer));
         WebRequest web =

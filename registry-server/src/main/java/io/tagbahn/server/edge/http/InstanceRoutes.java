@@ -162,7 +162,8 @@ final class InstanceRoutes {
     private CompletionStage<Reply> instances(HttpCall call) {
         Filter filter = Filter.of(call);
         Optional<String> service = call.parameter("service");
-        Set<String> tags = call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
+        Set<String> tags =
+                call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
         return registrations
                 .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
                 .thenApply(page -> Reply.json(json -> {

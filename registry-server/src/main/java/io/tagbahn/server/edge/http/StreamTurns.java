@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
-import java.util.concurrent.LinkedBlockingQueue;
-
 import io.netty.channel.EventLoop;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,13 +29,13 @@ final class StreamTurns {
 
     private static final int PIECES_MIN = 3;
 
-/** A turn does one more piece for so many that wait: a thousand streams have told a change in 0.1 s. */
-private static final int WAITING_PER_PIECE = 16;
+    /** A turn does one more piece for so many that wait: a thousand streams have told a change in 0.1 s. */
+    private static final int WAITING_PER_PIECE = 16;
 
-/** After each turn but one of the most pieces. */
-private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** After each turn but one of the most pieces. */
+    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-private final EventLoop loop;
+    private final EventLoop loop;
     private final LongSupplier ticker;
     private final Consumer<Throwable> failed;
     private final Queue<Runnable> waiting = new LinkedBlockingQueue<>();
@@ -71,7 +69,7 @@ private final EventLoop loop;
     private void turn() {
         long beganNanos = ticker.getAsLong();
         int pieces = Math.min(PIECES_MAX, PIECES_MIN + waiting.size() / WAITING_PER_PIECE);
-for (int i = 0; i < pieces && ticker.getAsLong() - beganNanos < TURN_NANOS_MAX; i++) {
+        for (int i = 0; i < pieces && ticker.getAsLong() - beganNanos < TURN_NANOS_MAX; i++) {
             Runnable piece = waiting.poll();
             if (piece == null) {
                 break;

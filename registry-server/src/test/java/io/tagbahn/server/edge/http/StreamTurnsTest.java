@@ -124,14 +124,16 @@ final class StreamTurnsTest {
         assertThat(failures).isEmpty();
     }
 
-@Test
-void aFewStreamsAreNotAllServedInOneTurn() {
-AtomicInteger done = new AtomicInteger();
-CompletableFuture<Integer> inFirstTurn = new CompletableFuture<>();
-loop.execute(() -> {
-for (int i = 0; i < 50; i++) { turns.add(done::incrementAndGet); }
-loop.execute(() -> inFirstTurn.complete(done.get()));
-});
-assertThat(got(inFirstTurn)).isBetween(1, 10);
-}
+    @Test
+    void aFewStreamsAreNotAllServedInOneTurn() {
+        AtomicInteger done = new AtomicInteger();
+        CompletableFuture<Integer> inFirstTurn = new CompletableFuture<>();
+        loop.execute(() -> {
+            for (int i = 0; i < 50; i++) {
+                turns.add(done::incrementAndGet);
+            }
+            loop.execute(() -> inFirstTurn.complete(done.get()));
+        });
+        assertThat(got(inFirstTurn)).isBetween(1, 10);
+    }
 }

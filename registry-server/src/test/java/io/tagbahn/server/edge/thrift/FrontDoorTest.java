@@ -225,7 +225,9 @@ final class FrontDoorTest {
 
     @Test
     void callsAreCountedUnderTheClassOfTheirMethodWhateverTheyClaim() {
-        CallContext claim = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.CRITICAL).setDeadlineMillis(1);
+        CallContext claim = new CallContext()
+                .setCriticality(io.tagbahn.thrift.Criticality.CRITICAL)
+                .setDeadlineMillis(1);
         ThriftGate gate = new ThriftGate(front);
         RpcCall call = call();
         assertThat(door.refusal("watch", 0, nowNanos)).isEmpty();
@@ -233,7 +235,9 @@ final class FrontDoorTest {
         assertThat(gate.admitted(claim, call).deadline()).contains(Duration.ZERO);
         hasQuota = false;
         assertThatThrownBy(() -> gate.admitted(claim, call)).isInstanceOf(Overloaded.class);
-        assertThat(front.counts().all()).containsEntry("expired.sheddable", 1L).containsEntry("over-quota.sheddable", 1L);
+        assertThat(front.counts().all())
+                .containsEntry("expired.sheddable", 1L)
+                .containsEntry("over-quota.sheddable", 1L);
     }
 
     @Test
