@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import java.util.List;
+
+import java.util.Iterator;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Instance;
@@ -143,4 +147,18 @@ final class CallerRetriesTest extends CallerFixture {
                 .isSameAs(stop);
         assertThat(asked).hasSize(1);
     }
+
+@Test
+void attemptThatAHostDropsForItsDeadlineIsMadeElsewhere() {
+Caller caller = callerOf(3, CallerConfig.defaults().withAttemptTimeout(Duration.ofMillis(100)).withRetry(AT_ONCE));
+CompletableFuture<String> first = new CompletableFuture<>();
+Iterator<CompletableFuture<String>> attempts = List.of(first, CompletableFuture.completedFuture("page")).iterator();
+CompletableFuture<String> answer = call(caller, Idempotency.IDEMPOTENT, host -> attempts.next());
+
+time.pass(Duration.ofMillis(78));
+first.completeExceptionally(new Overloaded("the deadline has passed", Signal.STOP, Optional.empty()));
+time.pass(Duration.ofMillis(20));
+
+assertThat(answer).isCompletedWithValue("page");
+}
 }
