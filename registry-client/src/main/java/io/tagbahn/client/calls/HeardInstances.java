@@ -24,25 +24,18 @@ final class HeardInstances {
     /** A lease, in which everybody who is alive has registered again. */
     static final Duration DOUBT = Duration.ofSeconds(30);
 
-    /** A registry that could not be asked for less than this has not lost what it knew. */
-    static final Duration OUTAGE_MIN = Duration.ofSeconds(2);
-
-    private Optional<List<Instance>> shown = Optional.empty();
+    private final Refill refill = new Refill(DOUBT);
+private Optional<List<Instance>> shown = Optional.empty();
     private List<Instance> newest = List.of();
-    private OptionalLong unheardSince = OptionalLong.empty();
-    private OptionalLong refilledAt = OptionalLong.empty();
     private OptionalLong doubtedUntil = OptionalLong.empty();
 
     /** @return whether what is believed has changed */
     boolean listed(Collection<Instance> instances, boolean complete, long nowNanos) {
-        if (unheardSince.isPresent() && nowNanos - unheardSince.getAsLong() >= OUTAGE_MIN.toNanos()) {
-            refilledAt = OptionalLong.of(nowNanos + DOUBT.toNanos());
-        }
-        unheardSince = OptionalLong.empty();
-        Optional<List<Instance>> before = shown;
+        refill.heard(nowNanos);
+Optional<List<Instance>> before = shown;
         newest = List.copyOf(instances);
         List<Instance> missing = missing(before.orElse(List.of()));
-        boolean doubted = !complete || newest.isEmpty() || isRefilling(nowNanos);
+        boolean doubted = !complete || newest.isEmpty() || refill.isUnderWay(nowNanos);
         if (missing.isEmpty() || !doubted) {
             doubtedUntil = OptionalLong.empty();
             shown = Optional.of(newest);
@@ -59,9 +52,7 @@ final class HeardInstances {
     }
 
     void unheard(long nowNanos) {
-        if (unheardSince.isEmpty()) {
-            unheardSince = OptionalLong.of(nowNanos);
-        }
+        refill.unheard(nowNanos);
     }
 
     /** Absent where the registry has not said anything yet. */
@@ -75,13 +66,6 @@ final class HeardInstances {
             doubtedUntil = OptionalLong.empty();
             shown = Optional.of(newest);
         }
-    }
-
-    private boolean isRefilling(long nowNanos) {
-        if (refilledAt.isPresent() && nowNanos - refilledAt.getAsLong() >= 0) {
-            refilledAt = OptionalLong.empty();
-        }
-        return refilledAt.isPresent();
     }
 
     private List<Instance> missing(List<Instance> before) {

@@ -49,7 +49,7 @@ final class HostRoster {
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, the oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
-    private Optional<Long> outageAtNanos = Optional.empty();
+    private final Refill refill;
     /** The newest list, where it is complete and came too soon after an outage to take hosts away. */
     private Optional<List<Instance>> doubted = Optional.empty();
 
@@ -61,6 +61,7 @@ final class HostRoster {
         this.config = config;
         this.nanos = nanos;
         this.tally = tally;
+this.refill = new Refill(config.spread().keepWhenEmpty());
         this.latencies = new TierLatencies(nanos.getAsLong());
         this.outliers = config.ejection().map(Outliers::new);
     }
@@ -80,7 +81,8 @@ final class HostRoster {
      */
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
-        if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
+        refill.heard(now);
+if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
                 tally.tell(new CallEvent.HostsKept(tracked.size()));
@@ -88,7 +90,7 @@ final class HostRoster {
             return;
         }
         emptyAtNanos = Optional.empty();
-        boolean refilling = isRefilling(now);
+        boolean refilling = refill.isUnderWay(now);
         doubted = complete && refilling ? Optional.of(List.copyOf(instances)) : Optional.empty();
         replace(instances, complete && !refilling, now);
     }
@@ -98,12 +100,7 @@ final class HostRoster {
      * is not to get all calls: for a while, lists take no host away.
      */
     synchronized void outage() {
-        outageAtNanos = Optional.of(nanos.getAsLong());
-    }
-
-    private boolean isRefilling(long now) {
-        return outageAtNanos.isPresent()
-                && now - outageAtNanos.get() < config.spread().keepWhenEmpty().toNanos();
+        refill.unheard(nanos.getAsLong());
     }
 
     private void replace(Collection<Instance> instances, boolean complete, long now) {
@@ -179,11 +176,11 @@ final class HostRoster {
     synchronized void sweep() {
         long now = nanos.getAsLong();
         Duration keep = config.spread().keepWhenEmpty();
-        if (doubted.isPresent() && !isRefilling(now)) {
+        if (doubted.isPresent() && !refill.isUnderWay(now)) {
             replace(doubted.get(), true, now);
             doubted = Optional.empty();
         }
-        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !isRefilling(now)) {
+        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !refill.isUnderWay(now)) {
             emptyAtNanos = Optional.empty();
             replace(List.of(), true, now);
         }

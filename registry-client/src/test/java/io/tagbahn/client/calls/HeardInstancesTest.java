@@ -83,7 +83,7 @@ class HeardInstancesTest {
     @Test
     void whatIsMissingAfterAnOutageIsKeptUntilItMayHaveRegisteredAgain() {
         listed(true, A, B);
-        unheardFor(HeardInstances.OUTAGE_MIN);
+        unheardFor(Refill.OUTAGE_MIN);
         listed(true, B);
         assertThat(believed()).containsExactly(B, A);
         now = now.plus(HeardInstances.DOUBT);
@@ -95,8 +95,26 @@ class HeardInstancesTest {
     @Test
     void aRegistryThatCouldNotBeAskedForAMomentIsBelieved() {
         listed(true, A, B);
-        unheardFor(HeardInstances.OUTAGE_MIN.minusNanos(1));
+        unheardFor(Refill.OUTAGE_MIN.minusNanos(1));
         listed(true, B);
         assertThat(believed()).containsExactly(B);
     }
+
+@Test
+void aChangeLongAfterAnOutageIsBelieved() {
+listed(true, A, B);
+unheardFor(Duration.ofMinutes(1));
+now = now.plus(HeardInstances.DOUBT);
+listed(true, B);
+assertThat(believed()).containsExactly(B);
+}
+
+@Test
+void oneFailedQuestionIsNoOutage() {
+listed(true, A, B);
+unheardFor(Duration.ZERO);
+now = now.plusSeconds(5);
+listed(true, B);
+assertThat(believed()).containsExactly(B);
+}
 }

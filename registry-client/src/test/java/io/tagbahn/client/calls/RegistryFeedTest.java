@@ -128,7 +128,7 @@ final class RegistryFeedTest {
     }
 
     @Test
-    void lastListStandsWhileTheRegistryIsGoneAndGrowsWhenItIsBackEmpty() {
+    void lastListStandsWhileTheRegistryIsGoneAndNewHostsAreSeenWhenItIsBackEmpty() {
         registry.register("books", "10.0.0.5:8080");
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             assertThat(address(books)).isEqualTo("10.0.0.5:8080");
