@@ -214,7 +214,9 @@ public final class LoadBench implements AutoCloseable {
         }
         try {
             Duration length = onEcho(stage).length().dividedBy(2);
-            return OptionalDouble.of(RawEcho.run(2, plan.connections(), plan.inFlight(), bytes, length)
+int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
+RawEcho.run(threads, plan.connections(), plan.inFlight(), bytes, length.dividedBy(2)); // to warm up
+            return OptionalDouble.of(RawEcho.run(threads, plan.connections(), plan.inFlight(), bytes, length)
                     .messagesPerSecond());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -232,7 +232,7 @@ public final class OverloadBench {
                 : OptionalDouble.of((double) (slot - from) * Offered.SLOT_MILLIS);
     }
 
-    /** What a refusal costs at most: all answers that saturated nodes fell short by are put down to refusals. */
+    /** What a refusal costs: all answers that saturated nodes fell short by are put down to refusals. */
     private double refusalMicros() {
         return answerMicros * Math.max(0, answersLost) / Math.max(1, refusals);
     }
