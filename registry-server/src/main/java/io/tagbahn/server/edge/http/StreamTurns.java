@@ -32,7 +32,7 @@ final class StreamTurns {
     /** A turn does one more piece for so many that wait: a thousand streams have told a change in 0.1 s. */
     private static final int WAITING_PER_PIECE = 16;
 
-    /** After each turn but one of the most pieces. */
+    /** After each turn but a full one: then there is no time to spare. */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
@@ -82,7 +82,8 @@ final class StreamTurns {
         }
         isDue.set(false);
         if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
-            loop.schedule(this::turn, pieces == PIECES_MAX ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
+            boolean wasFull = pieces == PIECES_MAX || ticker.getAsLong() - beganNanos >= TURN_NANOS_MAX;
+loop.schedule(this::turn, wasFull ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 }
