@@ -5,7 +5,8 @@
 # A node by itself, open to this machine and its containers:
 #
 #   docker run -p 127.0.0.1:21300:21300 -p 127.0.0.1:8500:8500 tagbahn serve --data-dir=/var/lib/tagbahn \
-#       --listen=0.0.0.0:21300 --advertise=127.0.0.1:21300 --set=http.listen=0.0.0.0:8500 --set=access.mode=open
+#       --listen=0.0.0.0:21300 --advertise=127.0.0.1:21300 --set=http.listen=0.0.0.0:8500 \
+#       --set=http.local-names-only=true --set=access.mode=open
 #
 # Any other command runs likewise, or by docker exec in the node's own container. Without a command, the node ends with
 # what it needs to be told about access.

@@ -46,6 +46,7 @@ services:
       - --id=node-1
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
+      - --set=http.local-names-only=true
       - --advertise=node-1:21300
       - --seed=node-2:21300
       - --seed=node-3:21300
@@ -67,6 +68,7 @@ services:
       - --id=node-2
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
+      - --set=http.local-names-only=true
       - --advertise=node-2:21300
       - --seed=node-1:21300
       - --seed=node-3:21300
@@ -84,6 +86,7 @@ services:
       - --id=node-3
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
+      - --set=http.local-names-only=true
       - --advertise=node-3:21300
       - --seed=node-1:21300
       - --seed=node-2:21300

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param headTimeout how long a request's head may take from its first byte on
  * @param stalledTimeout how long a body on its way, or a reader of answers, may make hardly any headway
  * @param idleTimeout how long a connection without a request is kept
+ * @param localNamesOnly whether a Host header has to be an address or localhost also where the port is not on the loopback
  */
 public record HttpLimits(
         int connectionsMax,
@@ -23,7 +24,7 @@ public record HttpLimits(
         long outboundBytesMax,
         Duration headTimeout,
         Duration stalledTimeout,
-        Duration idleTimeout) {
+        Duration idleTimeout, boolean localNamesOnly) {
 
     public HttpLimits {
         if (connectionsMax < 1 || headBytesMax < 1 || bodyBytesMax < 0) {
@@ -40,7 +41,6 @@ public record HttpLimits(
                 inboundBytesMax,
                 outboundBytesMax,
                 headTimeout,
-                stalledTimeout,
-                idleTimeout);
+                stalledTimeout, idleTimeout, localNamesOnly);
     }
 }

@@ -37,7 +37,7 @@ final class HttpShared {
     final RpcLoops loops;
     final LongSupplier ticker;
     final HttpCounters counters = new HttpCounters();
-    /** Whether nobody but this machine reaches the port. */
+    /** Whether the port is meant for this machine alone. */
     final boolean isLocal;
 
     final Optional<RpcTls> tls;
@@ -61,7 +61,7 @@ final class HttpShared {
             RpcLoops loops,
             InstantSource clock,
             Optional<RpcTls> tls) {
-        this.isLocal = isLocal;
+        this.isLocal = isLocal || limits.localNamesOnly();
         this.tls = tls;
         this.clock = clock;
         this.routes = routes;
