@@ -36,7 +36,7 @@ final class Patterns {
                 compiled.put(key, known);
             }
         }
-        return known.matcher(new Watched(text, budget));
+        return known.matcher(new Watched(text, budget)).useTransparentBounds(true); // for the checkpoints
     }
 
     private static Pattern compile(String pattern, String flags) {
@@ -44,11 +44,15 @@ final class Patterns {
             throw new ExprEvalException("a regular expression of more than " + PATTERN_CHARS_MAX + " characters");
         }
         int mask = mask(flags);
-        if ((mask & Pattern.LITERAL) == 0) {
-            checkRepetitions(pattern);
-        }
-        try {
+        if ((mask & Pattern.LITERAL) != 0) {
             return Pattern.compile(pattern, mask);
+        }
+        String bare = flags.contains("x") ? Checkpoints.withoutSpace(pattern) : pattern;
+        checkRepetitions(bare);
+        try {
+            // As it is first: a checkpoint would give a stray * something to repeat.
+            Pattern valid = Pattern.compile(bare, mask);
+            return Pattern.compile(Checkpoints.into(valid.pattern()), mask);
         } catch (PatternSyntaxException e) {
             throw new ExprEvalException("no regular expression: " + e.getDescription(), e);
         }
@@ -61,7 +65,7 @@ final class Patterns {
                 case 'i' -> Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE;
                 case 'm' -> Pattern.MULTILINE;
                 case 's' -> Pattern.DOTALL;
-                case 'x' -> Pattern.COMMENTS;
+                case 'x' -> 0; // applied before compiling
                 case 'q' -> Pattern.LITERAL;
                 default -> throw new ExprEvalException("no flag of regular expressions: " + flags.charAt(i));
             };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
-/** A text of which every look at a character counts, so that a regular expression that goes astray comes to an end. */
+/** A text at which every look counts, so that a regular expression that goes astray comes to an end. */
 final class Watched implements CharSequence {
 
     private final String text;
@@ -14,6 +14,7 @@ final class Watched implements CharSequence {
 
     @Override
     public int length() {
+        budget.step(); // see Checkpoints
         return text.length();
     }
 

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.apache.jena.query.QueryCancelledException;
+import org.apache.jena.sparql.expr.ExprEvalException;
+import org.junit.jupiter.api.Test;
+
+class PatternsTest {
+
+    /** With time for a hundred looks at the clock. */
+    private static Patterns patterns() {
+        return new Patterns(
+                new Budget(SparqlTerms.defaults(), new AtomicLong()::incrementAndGet, Duration.ofNanos(100)));
+    }
+
+    @Test
+    void choicesThatReadNoCharacterEndWithTheTime() {
+        for (String choice : List.of("(|)", "()?", "^?", "$??", "\\1?", "(?:a*|b*)", "( | )")) {
+            String pattern = "()" + choice.repeat(20) + "(?!)";
+            assertThatThrownBy(() -> patterns().matcher(pattern, "x", "").find(), "%s", choice)
+                    .isInstanceOf(QueryCancelledException.class);
+        }
+    }
+
+    @Test
+    void checkpointsChangeNoMatch() {
+        String text = "aab (A|b)* = c?";
+        for (String pattern : List.of("(a+?)\\1", "([(|*])", "(?i)(a|\\|)", "(?<=a{1,2})(b)", "(\\p{Lu}|c\\?)")) {
+            assertThat(patterns().matcher(pattern, "", text).replaceAll("<$1>"))
+                    .isEqualTo(Pattern.compile(pattern).matcher(text).replaceAll("<$1>"));
+        }
+        assertThat(patterns().matcher("a + b [ ]", "x", text).find()).isTrue();
+        assertThat(patterns().matcher("|b)*", "q", text).find()).isTrue();
+    }
+
+    @Test
+    void whatCouldHideAChoiceOrACountIsAnError() {
+        for (String pattern : List.of("\\Q[\\E(|)]", "\\c[(|)]", "(?x)a", "[a[b]]", "^{99 999}", "(*)")) {
+            assertThatThrownBy(() -> patterns().matcher(pattern, "x", ""), "%s", pattern)
+                    .isInstanceOf(ExprEvalException.class);
+        }
+    }
+}
