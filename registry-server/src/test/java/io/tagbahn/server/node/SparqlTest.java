@@ -535,6 +535,15 @@ class SparqlTest {
     }
 
     @Test
+    void replacementIsRefusedWhileItGrows() {
+        // Whoever expands all of it comes to the group that there is not, which is only an error of the expression.
+        assertRefused(
+                post("SELECT (REPLACE('" + "a".repeat(30_000) + "', '.+', '$0$0$0$9') AS ?x) {}"), "65536 characters");
+        assertThat(column("SELECT (REPLACE('abcbd', '(b)(x)?', '$10$2\\\\$') AS ?x) {}"))
+                .containsExactly("ab0$cb0$d");
+    }
+
+    @Test
     void memoryForSortingAndTellingApartIsBounded() {
         String crossed = "{ ?a tb:id ?b . ?c tb:id ?d . ?e tb:id ?f }";
         for (String query : List.of(

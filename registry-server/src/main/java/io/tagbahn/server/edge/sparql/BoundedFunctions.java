@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.sparql;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -285,17 +286,42 @@ final class BoundedFunctions extends ExprTransformCopy {
             }
             Matcher matcher = patterns.matcher(pattern, flags, text.getLiteralLexicalForm());
             StringBuilder replaced = new StringBuilder();
-            try {
-                while (matcher.find()) {
-                    matcher.appendReplacement(replaced, replacement);
-                    budget.value(replaced.length() > Budget.VALUE_CHARS_MAX ? replaced.length() : 0);
-                }
-            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw new ExprEvalException("REPLACE with a replacement that names no group", e);
+            String whole = text.getLiteralLexicalForm();
+            int end = 0;
+            while (matcher.find()) {
+                replaced.append(whole, end, matcher.start());
+                expand(replacement, matcher, replaced);
+                end = matcher.end();
             }
-            matcher.appendTail(replaced);
+            replaced.append(whole, end, whole.length());
             budget.value(replaced.length());
             return NodeValue.makeNode(like(text, replaced.toString()));
+        }
+
+        /** Piece by piece: a single replacement may name a long group thousands of times. */
+        private void expand(String replacement, Matcher match, StringBuilder replaced) {
+            int at = 0;
+            while (at < replacement.length()) {
+                char next = replacement.charAt(at++);
+                if (next == '$' && digit(replacement, at) <= match.groupCount()) {
+                    int group = 0;
+                    while (group * 10L + digit(replacement, at) <= match.groupCount()) {
+                        group = group * 10 + digit(replacement, at++);
+                    }
+                    replaced.append(Objects.toString(match.group(group), ""));
+                } else if (next == '$' || (next == '\\' && at == replacement.length())) {
+                    throw new ExprEvalException("REPLACE with a replacement that names no group or escapes nothing");
+                } else {
+                    replaced.append(next == '\\' ? replacement.charAt(at++) : next);
+                }
+                budget.fits(replaced.length());
+            }
+        }
+
+        /** More than the number of any group where there is no digit. */
+        private static int digit(String text, int at) {
+            int digit = at < text.length() ? text.charAt(at) - '0' : -1;
+            return digit >= 0 && digit <= 9 ? digit : Integer.MAX_VALUE;
         }
 
         @Override

@@ -102,10 +102,20 @@ final class Budget {
 
     /** To be called for every value that an expression comes to, before it is made where it may be long. */
     void value(long length) {
+        fits(length);
+        keep(length);
+    }
+
+    /** To be called for a value that grows. */
+    void fits(long length) {
         step();
         if (length > VALUE_CHARS_MAX) {
             throw fail(new InvalidArgument("query", "makes a value of more than " + VALUE_CHARS_MAX + " characters"));
         }
+    }
+
+    /** To be called for a value that may stay in memory until the query ends. */
+    void keep(long length) {
         chars += length;
         if (chars > CHARS_MAX) {
             throw fail(new InvalidArgument("query", "makes values of more than " + CHARS_MAX + " characters in all"));
