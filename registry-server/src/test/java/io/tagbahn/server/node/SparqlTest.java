@@ -544,6 +544,23 @@ class SparqlTest {
     }
 
     @Test
+    void valuesOfAnyFunctionCountWhileTheyMayBeInMemory() {
+        String rows = "VALUES ?t { '" + "a".repeat(50_000) + "' } VALUES ?n { " + "1 ".repeat(700) + "} ";
+        String made = "STRAFTER(?t, SUBSTR('a', ?n))";
+        for (String query : List.of(
+                "SELECT ?n { " + rows + "BIND (UCASE(?t) AS ?x) } ORDER BY ?n",
+                "SELECT (COUNT(*) AS ?c) { " + rows + "} GROUP BY (" + made + ")",
+                "SELECT (COUNT(DISTINCT " + made + ") AS ?c) { " + rows + "}",
+                "SELECT ?n { " + rows + "FILTER (isBlank(BNODE(" + made + "))) }",
+                "SELECT ?n { " + rows + "} ORDER BY CONCAT(" + "STR(?t),".repeat(700) + "'') LIMIT 1")) {
+            assertRefused(post(query), "characters in all");
+        }
+        assertThat(post("SELECT (COUNT(*) AS ?c) { " + rows + "FILTER (!CONTAINS(LCASE(STR(?t)), STR(?n))) }")
+                        .body())
+                .contains("700");
+    }
+
+    @Test
     void memoryForSortingAndTellingApartIsBounded() {
         String crossed = "{ ?a tb:id ?b . ?c tb:id ?d . ?e tb:id ?f }";
         for (String query : List.of(

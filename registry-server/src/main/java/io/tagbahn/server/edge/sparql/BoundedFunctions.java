@@ -143,6 +143,25 @@ final class BoundedFunctions extends ExprTransformCopy {
         return separator == null ? 1 : separator.length();
     }
 
+    /** Whether a function charges the budget for its values itself. */
+    static boolean charges(Expr function) {
+        return function instanceof Concat
+                || function instanceof Encode
+                || function instanceof Multiply
+                || function instanceof Replace
+                || function instanceof Counted;
+    }
+
+    static long digits(NodeValue value) {
+        if (value.isInteger()) {
+            return value.getInteger().bitLength() / 3;
+        }
+        return value.isDecimal()
+                ? value.getDecimal().unscaledValue().bitLength() / 3
+                        + Math.abs((long) value.getDecimal().scale())
+                : 1;
+    }
+
     private static String text(NodeValue value) {
         return value.asString();
     }
@@ -206,16 +225,6 @@ final class BoundedFunctions extends ExprTransformCopy {
         public NodeValue eval(NodeValue one, NodeValue other) {
             budget.value(digits(one) + digits(other));
             return super.eval(one, other);
-        }
-
-        private static long digits(NodeValue value) {
-            if (value.isInteger()) {
-                return value.getInteger().bitLength() / 3;
-            }
-            return value.isDecimal()
-                    ? value.getDecimal().unscaledValue().bitLength() / 3
-                            + Math.abs((long) value.getDecimal().scale())
-                    : 1;
         }
 
         @Override

@@ -117,7 +117,12 @@ final class Budget {
     /** To be called for a value that may stay in memory until the query ends. */
     void keep(long length) {
         chars += length;
-        if (chars > CHARS_MAX) {
+        room(0);
+    }
+
+    /** To be called with the length of the values that are in memory for a moment, beside those that stay. */
+    void room(long length) {
+        if (chars + length > CHARS_MAX) {
             throw fail(new InvalidArgument("query", "makes values of more than " + CHARS_MAX + " characters in all"));
         }
     }

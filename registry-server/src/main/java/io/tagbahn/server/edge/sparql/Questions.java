@@ -138,8 +138,9 @@ final class Questions {
         PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
         QC.setFactory(context, execution -> new BoundedExecutor(execution, budget));
         BoundedFunctions functions = new BoundedFunctions(budget);
-        RewriteFactory optimizer = where ->
-                operation -> Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation));
+        MeteredValues values = new MeteredValues(budget);
+        RewriteFactory optimizer = where -> operation ->
+                values.metered(Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation)));
         context.set(ARQConstants.sysOptimizerFactory, optimizer);
         return context;
     }

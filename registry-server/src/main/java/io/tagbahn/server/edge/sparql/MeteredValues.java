@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.jena.graph.Node;
+import org.apache.jena.query.SortCondition;
+import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.TransformCopy;
+import org.apache.jena.sparql.algebra.Transformer;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.OpGroup;
+import org.apache.jena.sparql.algebra.op.OpTopN;
+import org.apache.jena.sparql.algebra.walker.Walker;
+import org.apache.jena.sparql.core.VarExprList;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprAggregator;
+import org.apache.jena.sparql.expr.ExprFunction0;
+import org.apache.jena.sparql.expr.ExprFunction1;
+import org.apache.jena.sparql.expr.ExprFunction2;
+import org.apache.jena.sparql.expr.ExprFunction3;
+import org.apache.jena.sparql.expr.ExprFunctionN;
+import org.apache.jena.sparql.expr.ExprList;
+import org.apache.jena.sparql.expr.ExprTransformCopy;
+import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.expr.aggregate.Aggregator;
+import org.apache.jena.sparql.function.FunctionEnv;
+
+/**
+ * The meter on the values of all functions of a query. What is bound, grouped by or aggregated counts until the query
+ * ends; any other value counts until the function that takes it has its result, so that a filter may look at any number
+ * of rows.
+ */
+final class MeteredValues extends ExprTransformCopy {
+
+    private final Budget budget;
+    /** Of the functions that are being evaluated inside each other. */
+    private int depth;
+    /** Of the arguments that those functions have got so far. */
+    private long argumentChars;
+
+    MeteredValues(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** To be applied after the optimizer, which would not recognize a metered function. */
+    Op metered(Op operation) {
+        return Transformer.transform(new Keeping(), this, operation);
+    }
+
+    @Override
+    public Expr transform(ExprFunction0 function) {
+        return new Made(super.transform(function), false);
+    }
+
+    @Override
+    public Expr transform(ExprFunction1 function, Expr argument) {
+        // The engine remembers the labels that it has made blank nodes for.
+        boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
+        return new Made(super.transform(function, remembers ? kept(argument) : argument), false);
+    }
+
+    @Override
+    public Expr transform(ExprFunction2 function, Expr first, Expr second) {
+        return new Made(super.transform(function, first, second), false);
+    }
+
+    @Override
+    public Expr transform(ExprFunction3 function, Expr first, Expr second, Expr third) {
+        return new Made(super.transform(function, first, second, third), false);
+    }
+
+    @Override
+    public Expr transform(ExprFunctionN function, ExprList arguments) {
+        return new Made(super.transform(function, arguments), false);
+    }
+
+    /** Variables and constants stay free: their values are there already. */
+    private Expr kept(Expr expression) {
+        return expression instanceof Made made && !BoundedFunctions.charges(made.getArg())
+                ? new Made(made.getArg(), true)
+                : expression;
+    }
+
+    private VarExprList kept(VarExprList expressions) {
+        VarExprList all = new VarExprList(expressions);
+        expressions.forEachExpr((variable, expression) -> all.update(variable, kept(expression)));
+        return all;
+    }
+
+    private Aggregator kept(Aggregator aggregator) {
+        if (aggregator.getExprList() == null) {
+            return aggregator;
+        }
+        // A sum is a new value even where a variable is summed.
+        boolean sums = aggregator.getName().equals("SUM") || aggregator.getName().equals("AVG");
+        ExprList arguments = new ExprList();
+        for (Expr argument : aggregator.getExprList()) {
+            arguments.add(sums && !argument.isFunction() ? new Made(argument, true) : kept(argument));
+        }
+        return aggregator.copy(arguments);
+    }
+
+    private static long length(NodeValue value) {
+        if (value.isString()) {
+            return value.getString().length();
+        } else if (value.isLangString()) {
+            return (long) value.getString().length() + value.getLang().length();
+        } else if (value.isBoolean() && !value.hasNode()) {
+            return 1;
+        } else if (value.isNumber() && !value.hasNode()) {
+            return BoundedFunctions.digits(value);
+        }
+        Node node = value.asNode();
+        if (!node.isLiteral()) {
+            return node.toString().length();
+        }
+        long type = value.isNumber() || value.isBoolean() ? 0 : node.getLiteralDatatypeURI().length();
+        return type + node.getLiteralLexicalForm().length();
+    }
+
+    /** The operations that keep values. */
+    private final class Keeping extends TransformCopy {
+
+        @Override
+        public Op transform(OpExtend extend, Op rows) {
+            return OpExtend.create(rows, kept(extend.getVarExprList()));
+        }
+
+        @Override
+        public Op transform(OpGroup group, Op rows) {
+            List<ExprAggregator> aggregated = new ArrayList<>();
+            for (ExprAggregator each : group.getAggregators()) {
+                aggregated.add(new ExprAggregator(each.getVar(), kept(each.getAggregator())));
+            }
+            return new OpGroup(rows, kept(group.getGroupVars()), aggregated);
+        }
+
+        // The walk leaves out what the first few rows are chosen by.
+        @Override
+        public Op transform(OpTopN top, Op rows) {
+            List<SortCondition> conditions = new ArrayList<>();
+            for (SortCondition condition : top.getConditions()) {
+                Expr key = Walker.transform(condition.getExpression(), this, MeteredValues.this);
+                conditions.add(new SortCondition(key, condition.getDirection()));
+            }
+            return new OpTopN(rows, top.getLimit(), conditions);
+        }
+    }
+
+    /** The value of a function. */
+    private final class Made extends ExprFunction1 {
+        private final boolean stays;
+
+        Made(Expr function, boolean stays) {
+            super(function, stays ? "kept" : "made");
+            this.stays = stays;
+        }
+
+        @Override
+        protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
+            long before = argumentChars;
+            NodeValue value;
+            depth++;
+            try {
+                value = getArg().eval(row, environment);
+            } finally {
+                depth--;
+                argumentChars = before;
+            }
+            return eval(value);
+        }
+
+        @Override
+        public NodeValue eval(NodeValue value) {
+            budget.step();
+            long length = length(value);
+            if (value.isNumber()) {
+                budget.fits(length); // quotients grow as products do
+            }
+            if (stays) {
+                budget.keep(length);
+            } else if (depth > 0) {
+                argumentChars += length;
+                budget.room(argumentChars);
+            }
+            return value;
+        }
+
+        @Override
+        public Expr copy(Expr function) {
+            return new Made(function, stays);
+        }
+    }
+}
