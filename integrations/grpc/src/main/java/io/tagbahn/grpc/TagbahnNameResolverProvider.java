@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TagbahnNameResolverProvider extends NameResolverProvider {
 
-    private static final int PRIORITY_FOUND = 5;
-    private static final int PRIORITY_GIVEN = 6;
+    // Both below the 5 of DNS: gRPC gives targets without a scheme to the provider of the highest priority.
+    private static final int PRIORITY_FOUND = 3;
+    private static final int PRIORITY_GIVEN = 4;
 
     private final Optional<RegistryClient> given;
     private final SharedRegistries shared;

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -205,5 +206,16 @@ class TagbahnNameResolverTest {
                 .withNamedPorts(Map.of("grpc", server.getPort()));
         registry.register(instance, List.of(), RegistrationListener.NONE);
         assertThat(answering(channel("tagbahn:///mixed"), 2)).containsExactly("a");
+    }
+
+    @Test
+    void targetsWithoutASchemeAreLeftToDns() {
+        NameResolverRegistry resolvers = NameResolverRegistry.getDefaultRegistry();
+        TagbahnNameResolverProvider given = TagbahnNameResolverProvider.of(registry);
+        resolvers.register(given);
+        opened.add(() -> resolvers.deregister(given));
+
+        assertThat(resolvers.getDefaultScheme()).isEqualTo("dns");
+        assertThat(resolvers.getProviderForScheme("tagbahn")).isSameAs(given);
     }
 }
