@@ -19,17 +19,28 @@ final class Addresses {
 
     private static final Logger log = LoggerFactory.getLogger(Addresses.class);
 
+    /** What finds the addresses of a host; may block. */
+    @FunctionalInterface
+    interface Lookup {
+        InetAddress[] of(String host) throws UnknownHostException;
+    }
+
+    /** @param complete false where an instance is left out because its host is not known */
+    record Found(List<EquivalentAddressGroup> groups, boolean complete) {}
+
     private final String port;
     private final int seed;
+    private final Lookup lookup;
 
     /** @param seed of the order of addresses: another one for each channel, so that not all call the same server first */
-    Addresses(String port, int seed) {
+    Addresses(String port, int seed, Lookup lookup) {
         this.port = port;
         this.seed = seed;
+        this.lookup = lookup;
     }
 
     /** Host names are looked up, so this may block. Those that weigh nothing are left out, unless all do. */
-    List<EquivalentAddressGroup> of(List<Instance> instances) {
+    Found of(List<Instance> instances) {
         List<Instance> weighty =
                 instances.stream().filter(each -> each.weight() > 0).toList();
         List<Instance> ordered = new ArrayList<>(weighty.isEmpty() ? instances : weighty);
@@ -43,7 +54,7 @@ final class Addresses {
                 log.warn("{} is left out: its host {} is not known", instance.id(), instance.host());
             }
         }
-        return groups;
+        return new Found(groups, groups.size() == ordered.size());
     }
 
     private int mixed(int hash) {
@@ -54,7 +65,7 @@ final class Addresses {
     private List<SocketAddress> addresses(Instance instance) throws UnknownHostException {
         int called = instance.namedPorts().getOrDefault(port, instance.port());
         List<SocketAddress> addresses = new ArrayList<>();
-        for (InetAddress address : InetAddress.getAllByName(instance.host().toString())) {
+        for (InetAddress address : lookup.of(instance.host().toString())) {
             addresses.add(new InetSocketAddress(address, called));
         }
         return addresses;

@@ -13,6 +13,8 @@ import io.tagbahn.model.RegistryException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +32,17 @@ final class TagbahnNameResolver extends NameResolver {
         void close();
     }
 
+    /** Instances, and where they were found. */
+    private record Resolution(List<Instance> instances, Addresses.Found found) {}
+
+    /** Until a host that was not known is looked up again: as long as the JVM remembers the failure. */
+    private static final long RETRY_SECONDS = 10;
+
     private final TagbahnTarget target;
     private final Supplier<Loan> lender;
     private final SynchronizationContext context;
     private final Executor offload;
+    private final ScheduledExecutorService timer;
     private final ServiceConfigParser parser;
     private final Addresses addresses;
 
@@ -41,17 +50,21 @@ final class TagbahnNameResolver extends NameResolver {
     private @Nullable Loan loan;
     private @Nullable InstanceWatch watch;
     private @Nullable Listener2 listener;
-    private @Nullable List<Instance> resolved;
+    private @Nullable List<Instance> listed;
+    private @Nullable Resolution taken;
+    private SynchronizationContext.@Nullable ScheduledHandle retry;
     private long asked;
+    private long answered;
     private boolean shutdown;
 
-    TagbahnNameResolver(TagbahnTarget target, Supplier<Loan> lender, Args args, int seed) {
+    TagbahnNameResolver(TagbahnTarget target, Supplier<Loan> lender, Args args, Addresses addresses) {
         this.target = target;
         this.lender = lender;
         this.context = args.getSynchronizationContext();
         this.offload = Objects.requireNonNullElse(args.getOffloadExecutor(), Runnable::run);
+        this.timer = args.getScheduledExecutorService();
         this.parser = args.getServiceConfigParser();
-        this.addresses = new Addresses(target.port(), seed);
+        this.addresses = addresses;
     }
 
     @Override
@@ -81,12 +94,13 @@ final class TagbahnNameResolver extends NameResolver {
         }
     }
 
-    /** Asks nobody: whoever is watched needs no questions. What is believed may have changed by time alone. */
+    /** Looks host names up again. The registry is not asked: whoever is watched needs no questions. */
     @Override
     public void refresh() {
-        InstanceWatch running = watch;
-        if (running != null) {
-            running.instances().filter(now -> !now.equals(resolved)).ifPresent(this::resolve);
+        List<Instance> known = listed;
+        // Not beside a look-up: with slow DNS and many failing connections, each would be overtaken by the next.
+        if (known != null && answered == asked) {
+            resolve(known);
         }
     }
 
@@ -94,25 +108,44 @@ final class TagbahnNameResolver extends NameResolver {
         if (shutdown) {
             return;
         }
-        resolved = instances;
+        listed = instances;
+        cancelRetry();
         long turn = ++asked;
         offload.execute(() -> {
-            List<EquivalentAddressGroup> groups = addresses.of(instances);
+            Addresses.Found found = addresses.of(instances);
             ConfigOrError config = ServiceConfig.parsed(instances, parser);
             context.execute(() -> {
-                if (turn == asked) {
-                    tell(
-                            groups.isEmpty()
-                                    ? StatusOr.fromStatus(RegistryStatus.nobody(target))
-                                    : StatusOr.fromValue(groups),
-                            config);
+                if (turn == asked && !shutdown) {
+                    answered = turn;
+                    resolved(new Resolution(instances, found), config);
                 }
             });
         });
     }
 
+    private void resolved(Resolution resolution, @Nullable ConfigOrError config) {
+        if (!resolution.found().complete()) {
+            // A channel that reaches the other instances asks for nothing.
+            retry = context.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS, timer);
+        }
+        // A balancer may answer addresses with a refresh; the same ones again would make that a loop.
+        if (resolution.equals(taken)) {
+            return;
+        }
+        taken = resolution;
+        List<EquivalentAddressGroup> groups = resolution.found().groups();
+        tell(groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.nobody(target)) : StatusOr.fromValue(groups), config);
+    }
+
+    private void cancelRetry() {
+        if (retry != null) {
+            retry.cancel();
+            retry = null;
+        }
+    }
+
     private void unresolved(RegistryException why) {
-        if (resolved == null) {
+        if (listed == null) {
             tell(StatusOr.fromStatus(RegistryStatus.of(why, target)), null);
         }
     }
@@ -126,15 +159,16 @@ final class TagbahnNameResolver extends NameResolver {
         if (config != null) {
             result.setServiceConfig(config);
         }
-        Status taken = told.onResult2(result.build());
-        if (!taken.isOk() && groups.hasValue()) {
-            resolved = null; // told again when the channel asks for it
+        Status status = told.onResult2(result.build());
+        if (!status.isOk() && groups.hasValue()) {
+            taken = null; // told again when the channel asks for it
         }
     }
 
     @Override
     public void shutdown() {
         shutdown = true;
+        cancelRetry();
         InstanceWatch running = watch;
         if (running != null) {
             running.close();

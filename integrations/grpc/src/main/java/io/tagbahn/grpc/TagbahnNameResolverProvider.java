@@ -7,6 +7,7 @@ import io.grpc.Uri;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TokenSource;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -99,11 +100,11 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     }
 
     private NameResolver resolver(TagbahnTarget target, NameResolver.Args args) {
-        int seed = ThreadLocalRandom.current().nextInt();
+        Addresses called = new Addresses(target.port(), ThreadLocalRandom.current().nextInt(), InetAddress::getAllByName);
         if (given.isEmpty()) {
             String addresses =
                     target.registry().map(Objects::toString).orElseGet(TagbahnNameResolverProvider::registryDefault);
-            return new TagbahnNameResolver(target, () -> shared.borrow(addresses), args, seed);
+            return new TagbahnNameResolver(target, () -> shared.borrow(addresses), args, called);
         }
         if (target.registry().isPresent()) {
             throw new IllegalArgumentException(
@@ -124,6 +125,6 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
                     }
                 },
                 args,
-                seed);
+                called);
     }
 }

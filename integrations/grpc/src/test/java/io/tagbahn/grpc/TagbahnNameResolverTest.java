@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,5 +218,29 @@ class TagbahnNameResolverTest {
 
         assertThat(resolvers.getDefaultScheme()).isEqualTo("dns");
         assertThat(resolvers.getProviderForScheme("tagbahn")).isSameAs(given);
+    }
+
+    @Test
+    void hostNamesAreLookedUpAgainWhereTheyWereNotKnownAndWhenTheChannelAsks() {
+        for (String address : List.of("a.test:1", "b.test:1")) {
+            Instance instance = Instance.of(new ServiceName("named"), HostPort.parse(address));
+            registry.register(instance, List.of(), RegistrationListener.NONE)
+                    .registered()
+                    .toCompletableFuture()
+                    .join();
+        }
+        Map<String, String> dns = new ConcurrentHashMap<>(Map.of("a.test", "10.0.0.1"));
+        try (TestingChannel channel = new TestingChannel(cluster.addresses(), "tagbahn:///named", dns)) {
+            assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1");
+
+            dns.put("b.test", "10.0.0.2");
+            channel.passTime();
+            assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1", "/10.0.0.2:1");
+
+            channel.refresh(); // the same addresses are not told again
+            dns.put("b.test", "10.0.0.3");
+            channel.refresh();
+            assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1", "/10.0.0.3:1");
+        }
     }
 }
