@@ -392,6 +392,11 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.nanos();
     }
 
+    /** Runs a task after a delay, on the thread of listeners and in turn with them; not once the client is closed. */
+    public void after(Duration delay, Runnable task) {
+        runtime.loops().after(delay, runtime.callbacks().coalesced(runtime.timer(), task)::ask);
+    }
+
     /** What this client has done so far: attempts, repetitions, rejections, kept answers. */
     public CallCounters counters() {
         return runtime.counters();

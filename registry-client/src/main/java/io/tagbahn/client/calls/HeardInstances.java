@@ -29,12 +29,10 @@ private Optional<List<Instance>> shown = Optional.empty();
     private List<Instance> newest = List.of();
     private OptionalLong doubtedUntil = OptionalLong.empty();
 
-    /** @return whether what is believed has changed */
-    boolean listed(Collection<Instance> instances, boolean complete, long nowNanos) {
+    void listed(Collection<Instance> instances, boolean complete, long nowNanos) {
         refill.heard(nowNanos);
-Optional<List<Instance>> before = shown;
         newest = List.copyOf(instances);
-        List<Instance> missing = missing(before.orElse(List.of()));
+        List<Instance> missing = missing(shown.orElse(List.of()));
         boolean doubted = !complete || newest.isEmpty() || refill.isUnderWay(nowNanos);
         if (missing.isEmpty() || !doubted) {
             doubtedUntil = OptionalLong.empty();
@@ -48,7 +46,6 @@ Optional<List<Instance>> before = shown;
             shown = Optional.of(List.copyOf(both));
             settle(nowNanos);
         }
-        return !shown.equals(before);
     }
 
     void unheard(long nowNanos) {
@@ -59,6 +56,14 @@ Optional<List<Instance>> before = shown;
     Optional<List<Instance>> believed(long nowNanos) {
         settle(nowNanos);
         return shown;
+    }
+
+    /** How long until what is believed changes by time alone; absent where nothing is doubted. */
+    Optional<Duration> doubtLeft(long nowNanos) {
+        settle(nowNanos);
+        return doubtedUntil.isPresent()
+                ? Optional.of(Duration.ofNanos(doubtedUntil.getAsLong() - nowNanos))
+                : Optional.empty();
     }
 
     private void settle(long nowNanos) {

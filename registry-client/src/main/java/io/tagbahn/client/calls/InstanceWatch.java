@@ -4,11 +4,13 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,7 +19,7 @@ import java.util.function.LongSupplier;
  *
  * <p>While the registry can't be asked, the last list stands. Instances that are missing from an incomplete or empty answer,
  * or from one that follows an outage of the registry, are kept for 30 s: a registry that was started anew knows only those
- * that have registered again.
+ * that have registered again. The listener is told when they go.
  *
  * <p>Safe for use by many threads.
  */
@@ -39,28 +41,31 @@ public final class InstanceWatch implements AutoCloseable {
 
     private final CallTarget target;
     private final HostFeed feed;
+    private final Listener listener;
+    private final BiConsumer<Duration, Runnable> after;
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
-    /** Guards itself. */
+    /** Guards itself, {@link #told} and {@link #waking}. */
     private final HeardInstances heard = new HeardInstances();
 
-    InstanceWatch(CallTarget target, HostFeed feed, Listener listener, LongSupplier nanos) {
+    private Optional<List<Instance>> told = Optional.empty();
+    private boolean waking;
+    private volatile boolean closed;
+
+    /** @param after runs a task after a delay, on the thread on which the feed tells */
+    InstanceWatch(CallTarget target, HostFeed feed, Listener listener, LongSupplier nanos, BiConsumer<Duration, Runnable> after) {
         this.target = target;
         this.feed = feed;
+        this.listener = listener;
+        this.after = after;
         this.nanos = nanos;
         feed.start(new HostFeed.Sink() {
             @Override
             public void listed(Collection<Instance> instances, boolean complete) {
-                List<Instance> now;
-                boolean changed;
                 synchronized (heard) {
-                    changed = heard.listed(instances, complete, nanos.getAsLong());
-                    now = heard.believed(nanos.getAsLong()).orElseThrow();
+                    heard.listed(instances, complete, nanos.getAsLong());
                 }
-                first.complete(now);
-                if (changed) {
-                    listener.changed(now);
-                }
+                tell();
             }
 
             @Override
@@ -73,6 +78,34 @@ public final class InstanceWatch implements AutoCloseable {
         });
     }
 
+    private void tell() {
+        Optional<List<Instance>> now;
+        boolean changed;
+        synchronized (heard) {
+            long nowNanos = nanos.getAsLong();
+            now = heard.believed(nowNanos);
+            changed = !now.equals(told);
+            told = now;
+            Optional<Duration> doubtLeft = heard.doubtLeft(nowNanos);
+            // One waiting task is enough: a later doubt ends later, and is waited for from there.
+            if (doubtLeft.isPresent() && !waking) {
+                waking = true;
+                after.accept(doubtLeft.get(), this::wake);
+            }
+        }
+        first.complete(now.orElseThrow());
+        if (changed && !closed) {
+            listener.changed(now.orElseThrow());
+        }
+    }
+
+    private void wake() {
+        synchronized (heard) {
+            waking = false;
+        }
+        tell();
+    }
+
     /**
      * Begins to watch; returns at once.
      *
@@ -80,7 +113,7 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument where one of the target's tags is none
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
-        return new InstanceWatch(target, new RegistryFeed(registry, target), listener, registry.nanos());
+        return new InstanceWatch(target, new RegistryFeed(registry, target), listener, registry.nanos(), registry::after);
     }
 
     public CallTarget target() {
@@ -102,6 +135,7 @@ public final class InstanceWatch implements AutoCloseable {
     /** Nothing is told any more; what is known stays readable. May be called again. */
     @Override
     public void close() {
+        closed = true;
         feed.close();
     }
 

@@ -22,8 +22,8 @@ class HeardInstancesTest {
         return Instance.of(new ServiceName("books"), HostPort.parse(address));
     }
 
-    private boolean listed(boolean complete, Instance... instances) {
-        return heard.listed(List.of(instances), complete, now.toNanos());
+    private void listed(boolean complete, Instance... instances) {
+        heard.listed(List.of(instances), complete, now.toNanos());
     }
 
     private List<Instance> believed() {
@@ -39,16 +39,15 @@ class HeardInstancesTest {
     @Test
     void nothingIsKnownBeforeTheFirstList() {
         assertThat(heard.believed(now.toNanos())).isEmpty();
-        assertThat(listed(true)).isTrue();
+        listed(true);
         assertThat(believed()).isEmpty();
     }
 
     @Test
     void aCompleteListReplacesTheOneBeforeAtOnce() {
         listed(true, A, B);
-        assertThat(listed(true, B)).isTrue();
+        listed(true, B);
         assertThat(believed()).containsExactly(B);
-        assertThat(listed(true, B)).as("the same again").isFalse();
     }
 
     @Test
@@ -88,7 +87,7 @@ class HeardInstancesTest {
         assertThat(believed()).containsExactly(B, A);
         now = now.plus(HeardInstances.DOUBT);
         assertThat(believed()).containsExactly(B);
-        assertThat(listed(true, A)).isTrue();
+        listed(true, A);
         assertThat(believed()).as("the outage is long over").containsExactly(A);
     }
 

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.Instance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class InstanceWatchTest {
+
+    private final TestingHosts hosts = new TestingHosts();
+    private final SteppedTime time = new SteppedTime(0);
+    private final List<Integer> sizesTold = new ArrayList<>();
+    private final List<Instance> one = TestingHosts.hosts(1);
+    private final InstanceWatch watch =
+            new InstanceWatch(TestingHosts.BOOKS, hosts, instances -> sizesTold.add(instances.size()), time, time::after);
+
+    @BeforeEach
+    void theLastInstanceGoes() {
+        hosts.list(one);
+        hosts.list(List.of());
+    }
+
+    @Test
+    void theEndOfADoubtIsToldUnasked() {
+        time.pass(HeardInstances.DOUBT.minusNanos(1));
+        assertThat(sizesTold).containsExactly(1);
+        time.pass(Duration.ofNanos(1));
+        assertThat(sizesTold).containsExactly(1, 0);
+    }
+
+    @Test
+    void aLaterDoubtEndsInItsOwnTime() {
+        time.pass(Duration.ofSeconds(10));
+        hosts.list(one);
+        hosts.list(List.of());
+        time.pass(HeardInstances.DOUBT.minusNanos(1));
+        assertThat(sizesTold).containsExactly(1);
+        time.pass(Duration.ofNanos(1));
+        assertThat(sizesTold).containsExactly(1, 0);
+    }
+
+    @Test
+    void aClosedWatchTellsNothing() {
+        watch.close();
+        time.pass(HeardInstances.DOUBT);
+        assertThat(sizesTold).containsExactly(1);
+    }
+}
