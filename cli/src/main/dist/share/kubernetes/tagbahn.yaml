@@ -98,6 +98,9 @@ spec:
             - --set=access.mode=tokens
             - --set=http.listen=0.0.0.0:8500
           env:
+            # Seconds for which the JVM remembers the address of a name; otherwise 30.
+            - name: TAGBAHN_JVM_OPTS
+              value: -Dsun.net.inetaddr.ttl=5
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
@@ -118,6 +121,10 @@ spec:
           # Ready once it holds its share of the data; until then it takes no calls.
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTPS}
+            # A pod comes back at a new address, and the next may go only once the others have found it. The old one is
+            # remembered by the cluster's DNS (30 s as a rule), then by the JVM (5 s), then by the node (10 s).
+            # Not minReadySeconds: evictions ignore it, and so may rollouts of Parallel pods (kubernetes#119234).
+            initialDelaySeconds: 50
             periodSeconds: 2
           resources:
             requests: {cpu: 250m, memory: 512Mi}

@@ -152,4 +152,16 @@ final class DeploymentsTest {
             assertThat(at(container, probe, "httpGet", "port")).isEqualTo("http");
         }
     }
+
+    @Test
+    void aRolloutWaitsUntilTheOldAddressOfAPodIsForgotten() {
+        Map<?, ?> set = requireNonNull(manifests().get("StatefulSet/tagbahn"));
+        Map<?, ?> container = map(list(at(set, "spec", "template", "spec", "containers")).get(0));
+        int dnsSeconds = 30;
+        int jvmSeconds = 5;
+        int nodeSeconds = 10;
+        assertThat(String.valueOf(container.get("env"))).contains("-Dsun.net.inetaddr.ttl=" + jvmSeconds);
+        assertThat(Integer.parseInt(String.valueOf(at(container, "readinessProbe", "initialDelaySeconds"))))
+                .isGreaterThan(dnsSeconds + jvmSeconds + nodeSeconds);
+    }
 }
