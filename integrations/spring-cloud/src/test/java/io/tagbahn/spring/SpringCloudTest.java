@@ -35,6 +35,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.health.DiscoveryClientHealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
@@ -215,7 +216,7 @@ class SpringCloudTest {
 
     @Test
     void theLastInstancesStandWhileTheRegistryIsGoneAndHealthIsUnknownThenNotDown() {
-        provider("a");
+        ConfigurableApplicationContext provider = provider("a");
         ConfigurableApplicationContext consumer = consumer("--tagbahn.discovery.timeout=300ms");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
         HealthIndicator health = consumer.getBean(TagbahnHealthIndicator.class);
@@ -224,6 +225,10 @@ class SpringCloudTest {
         cluster.kill(0);
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
         assertThat(health.health()).extracting(Health::getStatus).isEqualTo(Status.UNKNOWN);
+        assertThat(provider.getBean(DiscoveryClientHealthIndicator.class).health())
+                .as("Spring Cloud's own, which an InstanceRegisteredEvent would have ask the registry")
+                .extracting(Health::getStatus)
+                .isEqualTo(Status.UNKNOWN);
         assertThatThrownBy(() -> consumer.getBean(DiscoveryClient.class).getInstances("another"))
                 .isInstanceOf(NotReady.class)
                 .hasMessageContaining("another");
