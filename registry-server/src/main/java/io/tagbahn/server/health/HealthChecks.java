@@ -120,11 +120,14 @@ public final class HealthChecks {
 
     private void begin(Turn turn, long nowNanos, List<HealthEffect> effects) {
         Watched watched = turn.watched();
+        if (watched.probing != 0) {
+            watched.overdue = true; // a time-out may be as long as the interval, and has to count
+            return;
+        }
         long interval = watched.check().interval().toNanos();
         long jittered = (long) (interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
         // One that waited for others is not made up for.
         schedule(watched, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
-        inFlight.remove(watched.probing); // nobody waits for longer than an interval
         watched.probing = ++numbers;
         inFlight.add(watched.probing);
         budget--;
@@ -139,6 +142,10 @@ public final class HealthChecks {
             return List.of();
         }
         watched.probing = 0;
+        if (watched.overdue) {
+            watched.overdue = false;
+            schedule(watched, nowNanos);
+        }
         return switch (finding.outcome()) {
             case UNKNOWN -> {
                 unknown++;
@@ -162,14 +169,11 @@ public final class HealthChecks {
 
     private List<HealthEffect> doubted(Watched watched, long nowNanos) {
         HealthCheck check = watched.check();
-        boolean waits = watched.asking != 0
-                && nowNanos - watched.askedNanos < check.interval().toNanos();
-        if (watched.isFailing() || watched.failedInRow < check.down() || waits) {
+        if (watched.isFailing() || watched.failedInRow < check.down() || watched.asking != 0) {
             return List.of();
         }
         asked++;
         watched.asking = ++numbers;
-        watched.askedNanos = nowNanos;
         return List.of(new HealthEffect.Ask(watched.instance, watched.asking, guard.isWave(all.values(), nowNanos)));
     }
 

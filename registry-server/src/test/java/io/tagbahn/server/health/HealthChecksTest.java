@@ -180,7 +180,7 @@ class HealthChecksTest {
         for (int i = 0; i < 4; i++) {
             keep(answer(asked.get(i), List.of(Checked.Outcome.FAILED)).get(0), 1);
         }
-        round(FAILED);
+        asked.subList(4, 8).forEach(ask -> assertThat(answer(ask, NOBODY)).isEmpty());
         assertThat(answer(round(FAILED).get(0), NOBODY)).isEmpty();
     }
 
@@ -232,5 +232,26 @@ class HealthChecksTest {
         assertThat(checks.found(probe, FAILED, now)).isEmpty();
         now = 100 * SECOND;
         assertThat(checks.tick(now)).isEmpty();
+    }
+
+    @Test
+    void checkThatOutlastsItsIntervalCountsAndTheNextFollowsIt() {
+        watch(1, 1, 1);
+        now = 10 * SECOND;
+        HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
+        now += 11 * SECOND;
+        assertThat(checks.tick(now)).isEmpty();
+        assertThat(checks.found(probe, FAILED, now)).singleElement().isInstanceOf(HealthEffect.Ask.class);
+        assertThat(checks.tick(now)).hasSize(1);
+    }
+
+    @Test
+    void answerOfAnotherHomeThatOutlastsAnIntervalCounts() {
+        Instance instance = watch(1, 1, 1).get(0);
+        HealthEffect ask = round(FAILED).get(0);
+        assertThat(round(FAILED)).isEmpty();
+        assertThat(round(FAILED)).isEmpty();
+        assertThat(answer(ask, List.of(Checked.Outcome.FAILED)))
+                .containsExactly(new HealthEffect.Declare(instance, true, "no"));
     }
 }
