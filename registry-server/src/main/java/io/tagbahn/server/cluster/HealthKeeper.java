@@ -183,7 +183,8 @@ final class HealthKeeper {
             }
         }
         Duration timeout = ask.instance().check().map(HealthCheck::timeout).orElse(Duration.ZERO);
-        Duration each = timeout.plus(peerTimeout);
+        Duration lookup = ask.instance().host().address().isPresent() ? Duration.ZERO : timeout;
+        Duration each = lookup.plus(timeout).plus(peerTimeout);
         CompletionStage<List<Checked.Outcome>> answers =
                 ask.everyone() ? askAll(others, id, each) : askFirst(others, 0, id, each);
         answers.thenAccept(outcomes -> {

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 public interface Prober {
 
     /**
-     * Makes the check that the instance has, once, and within its time-out. Never blocks; the stage never fails and
-     * completes on any thread.
+     * Makes the check that the instance has, once, and within its time-out; looking up a host name may take as long
+     * again. Never blocks; the stage never fails and completes on any thread.
      */
     CompletionStage<Finding> probe(Instance instance);
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * Makes checks over the network, on a thread of their own: a connection for each, closed as soon as something is found.
  *
  * <p>A host name is looked up for each check, and the address that was found is the one that is judged and connected to.
+ * A slow resolver says nothing of the instance, whose time-out begins with connecting.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // what follows of a finding can't fail
 public final class NettyProber implements Prober, AutoCloseable {
@@ -52,9 +54,21 @@ public final class NettyProber implements Prober, AutoCloseable {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final MultiThreadIoEventLoopGroup loop;
     private final ThreadPoolExecutor lookups;
+    private final Resolver resolver;
+
+    /** What finds the addresses of a host name; it may block. */
+    @FunctionalInterface
+    interface Resolver {
+        List<InetAddress> addresses(String name) throws UnknownHostException;
+    }
 
     /** @param inFlightMax checks under way at a time, those that other nodes ask for among them; more are not made */
     public NettyProber(ProbeTargets targets, int inFlightMax) {
+        this(targets, inFlightMax, name -> List.of(InetAddress.getAllByName(name)));
+    }
+
+    NettyProber(ProbeTargets targets, int inFlightMax, Resolver resolver) {
+        this.resolver = resolver;
         this.targets = targets;
         this.inFlightMax = inFlightMax;
         this.loop =
@@ -78,18 +92,13 @@ public final class NettyProber implements Prober, AutoCloseable {
             return probe.finding;
         }
         probe.finding.whenComplete((found, error) -> inFlight.decrementAndGet());
-        long timeoutMillis = instance.check().orElseThrow().timeout().toMillis();
         try {
-            var timer = loop.schedule(
-                    () -> probe.failed("no answer within " + timeoutMillis + " ms"),
-                    timeoutMillis,
-                    TimeUnit.MILLISECONDS);
-            probe.finding.whenComplete((found, error) -> timer.cancel(false));
             Optional<InetAddress> address = instance.host().address();
             if (address.isPresent()) {
                 connect(List.of(address.get()), instance.checkedPort(), probe);
             } else {
-                lookups.execute(() -> lookUp(instance, probe));
+                Future<?> limit = limit(probe, Finding.unknown("the host name wasn't looked up in time"));
+                lookups.execute(() -> lookUp(instance, probe, limit));
             }
         } catch (RejectedExecutionException e) {
             probe.finding.complete(Finding.unknown("too many host names are being looked up, or the node stops"));
@@ -97,10 +106,23 @@ public final class NettyProber implements Prober, AutoCloseable {
         return probe.finding;
     }
 
-    private void lookUp(Instance instance, ProbeInFlight probe) {
+    /** Ends a check with this finding one time-out from now, unless that is cancelled. */
+    private Future<?> limit(ProbeInFlight probe, Finding late) {
+        Runnable end = () -> probe.finding.complete(late);
+        Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
+        probe.finding.whenComplete((found, error) -> timer.cancel(false));
+        return timer;
+    }
+
+    private void lookUp(Instance instance, ProbeInFlight probe, Future<?> limit) {
+        if (probe.finding.isDone()) {
+            return; // waiting for a thread took all its time
+        }
         try {
-            InetAddress[] found = InetAddress.getAllByName(instance.host().toString());
-            connect(List.of(found), instance.checkedPort(), probe);
+            List<InetAddress> found = resolver.addresses(probe.host);
+            if (limit.cancel(false)) {
+                connect(found, instance.checkedPort(), probe);
+            }
         } catch (UnknownHostException e) {
             probe.finding.complete(Finding.unknown("the host name isn't known here"));
         } catch (RejectedExecutionException e) {
@@ -122,9 +144,7 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {
-        if (probe.finding.isDone()) {
-            return; // looking up its name took all its time
-        }
+        limit(probe, Finding.failed("no answer within " + probe.timeoutMillis + " ms"));
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)

@@ -21,6 +21,7 @@ final class ProbeInFlight {
 
     final HealthProbe probe;
     final boolean tls;
+    final long timeoutMillis;
     final CompletableFuture<Finding> finding = new CompletableFuture<>();
     /** A name or an address. */
     final String host;
@@ -31,6 +32,7 @@ final class ProbeInFlight {
         HealthCheck check = instance.check().orElseThrow();
         this.probe = check.probe();
         this.tls = check.tls();
+        this.timeoutMillis = check.timeout().toMillis();
         this.host = instance.host().toString();
         this.authority = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + instance.checkedPort();
     }

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
@@ -255,5 +257,30 @@ class NettyProberTest {
         }
         assertThat(unknown).isEqualTo(4);
         assertThat(found(new HealthProbe.Tcp(), port)).as("room again").isEqualTo(Finding.PASSED);
+    }
+
+    @Test
+    void slowResolverSaysNothingOfTheInstanceAndIsNotAskedForChecksThatAreOver() throws Exception {
+        Semaphore answers = new Semaphore(0);
+        Set<String> asked = ConcurrentHashMap.newKeySet();
+        NettyProber.Resolver resolver = name -> {
+            asked.add(name);
+            if (name.startsWith("slow")) {
+                answers.acquireUninterruptibly();
+            }
+            return List.of(InetAddress.getLoopbackAddress());
+        };
+        int port = says("");
+        HealthProbe tcp = new HealthProbe.Tcp();
+        HealthCheck brief = HealthCheck.of(tcp).withTimeout(Duration.ofMillis(20));
+        try (NettyProber slow = new NettyProber(HERE, 8, resolver)) {
+            for (int i = 0; i < 5; i++) {
+                assertThat(found(slow, instance(tcp, "slow" + i, port).withCheck(brief)))
+                        .isEqualTo(Finding.unknown("the host name wasn't looked up in time"));
+            }
+            answers.release(5);
+            assertThat(found(slow, instance(tcp, "quick", port))).isEqualTo(Finding.PASSED);
+            assertThat(asked).as("one for each thread, and the last").hasSizeLessThanOrEqualTo(3);
+        }
     }
 }
