@@ -127,16 +127,19 @@ final class HealthKeeper {
                 own.add(new HealthChecks.Subject(each.instance(), each.verdict()));
             }
         }
+        List<HealthEffect> effects;
         synchronized (checks) {
             int before = checks.figures().left();
-            checks.watch(own, ticker.getAsLong());
+            effects = checks.watch(own, ticker.getAsLong());
             int left = checks.figures().left();
             if (before == 0 && left > 0) {
                 log.warn("{} instances more than this node may check (health.instances) go unchecked", left);
             }
             seen = view;
-            seenVersion = listed.version();
+            // It looks again until all that goes unchecked has ceased to fail.
+            seenVersion = effects.isEmpty() ? listed.version() : -1;
         }
+        carryOut(effects);
     }
 
     // ------------------------------------------------------------ what is to be done
@@ -239,7 +242,7 @@ final class HealthKeeper {
         if (declare.failing()) {
             log.info("instance {} fails its checks: {}", held.id(), declare.reason());
         } else {
-            log.info("instance {} passes its checks again", held.id());
+            log.info("instance {} no longer counts as failing", held.id());
         }
         synchronized (checks) {
             checks.declared(declare, held.verdict(), ticker.getAsLong());

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.health.Finding;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What makes a check of an instance. */
@@ -14,4 +15,9 @@ public interface Prober {
      * again. Never blocks; the stage never fails and completes on any thread.
      */
     CompletionStage<Finding> probe(Instance instance);
+
+    /** That of a node that checks nothing, and still has to end what was found before. */
+    static Prober off() {
+        return instance -> CompletableFuture.completedFuture(Finding.notAllowed("this node checks nothing"));
+    }
 }

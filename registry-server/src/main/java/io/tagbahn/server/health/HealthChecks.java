@@ -22,7 +22,8 @@ import java.util.random.RandomGenerator;
  * <p>An instance that has failed often enough in a row doesn't count as failing before another home has found the same.
  * Where no other can say, this node's own word is enough after a whole interval of failures, unless so many have begun
  * to fail at once that the fault may be its own ({@link WaveGuard}); in such a wave all other homes are asked. An
- * instance that works again needs nobody's word.
+ * instance that works again needs nobody's word, nor does one that this node may not check: nobody else would end its
+ * failure.
  */
 public final class HealthChecks {
 
@@ -62,8 +63,15 @@ public final class HealthChecks {
         this.budgetNanos = nowNanos;
     }
 
-    /** Says which instances this node is to check from now on; all of them. */
-    public void watch(List<Subject> subjects, long nowNanos) {
+    /**
+     * Says which instances this node is to check from now on; all of them. Where they are too many, those that it checks
+     * keep their places.
+     *
+     * @return the ends of failures of those that find no place, no more than checks may be under way; where there are
+     *     any, it is to be called again for the rest
+     */
+    public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
+        List<HealthEffect> effects = new ArrayList<>();
         Set<InstanceId> kept = new HashSet<>();
         left = 0;
         for (Subject subject : subjects) {
@@ -71,16 +79,14 @@ public final class HealthChecks {
                 throw new IllegalArgumentException(
                         "no check of " + subject.instance().id());
             }
-            if (kept.size() == terms.instancesMax()) {
-                left++;
-            } else {
+            if (all.containsKey(subject.instance().id())) {
                 kept.add(subject.instance().id());
             }
         }
         all.keySet().retainAll(kept);
         for (Subject subject : subjects) {
             Instance instance = subject.instance();
-            if (kept.contains(instance.id())) {
+            if (kept.contains(instance.id()) || all.size() < terms.instancesMax()) {
                 Watched known = all.get(instance.id());
                 if (known != null && known.instance.isCheckedAs(instance)) {
                     known.instance = instance;
@@ -93,9 +99,15 @@ public final class HealthChecks {
                     long interval = watched.check().interval().toNanos();
                     schedule(watched, nowNanos + random.nextLong(interval));
                 }
+            } else {
+                left++;
+                if (subject.verdict().failing() && effects.size() < terms.inFlightMax()) {
+                    effects.add(new HealthEffect.Declare(instance, false, ""));
+                }
             }
         }
         schedule.removeIf(turn -> all.get(turn.watched().instance.id()) != turn.watched());
+        return effects;
     }
 
     private void schedule(Watched watched, long atNanos) {
@@ -149,15 +161,11 @@ public final class HealthChecks {
         return switch (finding.outcome()) {
             case UNKNOWN -> {
                 unknown++;
-                yield List.of();
+                yield finding.barred() ? cleared(watched) : List.of();
             }
             case PASSED -> {
                 passed++;
-                watched.passed();
-                yield watched.isFailing()
-                                && watched.passedInRow >= watched.check().up()
-                        ? List.of(new HealthEffect.Declare(watched.instance, false, ""))
-                        : List.of();
+                yield cleared(watched);
             }
             case FAILED -> {
                 failed++;
@@ -165,6 +173,13 @@ public final class HealthChecks {
                 yield doubted(watched, nowNanos);
             }
         };
+    }
+
+    private static List<HealthEffect> cleared(Watched watched) {
+        watched.passed();
+        return watched.isFailing() && watched.passedInRow >= watched.check().up()
+                ? List.of(new HealthEffect.Declare(watched.instance, false, ""))
+                : List.of();
     }
 
     private List<HealthEffect> doubted(Watched watched, long nowNanos) {

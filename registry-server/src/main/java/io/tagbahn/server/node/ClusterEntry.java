@@ -13,6 +13,7 @@ import io.tagbahn.server.cluster.ClusterMember;
 import io.tagbahn.server.cluster.LocalReplica;
 import io.tagbahn.server.cluster.Meaning;
 import io.tagbahn.server.cluster.Membership;
+import io.tagbahn.server.cluster.Prober;
 import io.tagbahn.server.cluster.Replica;
 import io.tagbahn.server.cluster.Stage;
 import io.tagbahn.server.cluster.TimerThread;
@@ -88,6 +89,8 @@ record ClusterEntry(
             cluster.check(
                     config.health().terms(),
                     opened.add(new NettyProber(config.health().targets(advertised.host()), 2 * inFlight)));
+        } else {
+            cluster.check(config.health().terms(), Prober.off());
         }
         joined.to(cluster);
         cluster.start();

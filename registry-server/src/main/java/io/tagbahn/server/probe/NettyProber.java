@@ -140,7 +140,7 @@ public final class NettyProber implements Prober, AutoCloseable {
             }
             refusal = refused.get();
         }
-        probe.finding.complete(Finding.unknown(refusal));
+        probe.finding.complete(Finding.notAllowed(refusal));
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +47,8 @@ class HealthSimulationTest {
     private final Set<Integer> dead = new HashSet<>();
     /** Nodes that reach no service. */
     private final Set<String> cutOff = new HashSet<>();
+    /** Nodes that may check nothing. */
+    private final Set<String> off = new HashSet<>();
 
     private record Probed(String node, int port, long atNanos) {}
 
@@ -61,6 +64,9 @@ class HealthSimulationTest {
     }
 
     private CompletionStage<Finding> probe(String node, Instance instance) {
+        if (off.contains(node)) {
+            return Prober.off().probe(instance);
+        }
         probed.add(new Probed(node, instance.port(), cluster.nowNanos()));
         CompletableFuture<Finding> found = new CompletableFuture<>();
         cluster.at(Duration.ofMillis(5), () -> {
@@ -252,5 +258,28 @@ class HealthSimulationTest {
                 .withCheck(HealthCheck.of(new HealthProbe.Http("/ready", "")).every(Duration.ofMinutes(10)));
         register(slower, 2);
         assertThat(handedOut()).as(seed()).isEqualTo(all());
+    }
+
+    @Test
+    void failureEndsWhereTheFirstHomeChecksNoMoreWhateverTheOthersDo() {
+        start(1);
+        dead.add(1_005);
+        cluster.run(INTERVAL.multipliedBy(2).plus(VERDICT));
+        String first = lastCheckerOf(1_005);
+        cluster.running().forEach(node -> off.add(node.id));
+        off.remove(first);
+        assertHandedOutThroughout(allBut(dead));
+
+        off.clear();
+        off.add(first);
+        cluster.run(INTERVAL.multipliedBy(2));
+        assertHandedOutThroughout(all());
+    }
+
+    private void assertHandedOutThroughout(Set<Integer> ports) {
+        for (int i = 0; i < 5; i++) {
+            cluster.run(INTERVAL);
+            assertThat(handedOut()).as(seed()).isEqualTo(ports);
+        }
     }
 }

@@ -254,4 +254,16 @@ class HealthChecksTest {
         assertThat(answer(ask, List.of(Checked.Outcome.FAILED)))
                 .containsExactly(new HealthEffect.Declare(instance, true, "no"));
     }
+
+    @Test
+    void failuresOfThoseThatFindNoPlaceEndSomeAtATimeAndNoneLosesItsPlace() {
+        checks = checks(new HealthTerms(1, 10, 1));
+        Verdict failing = new Verdict(true, "no", 9);
+        HealthChecks.Subject first = new HealthChecks.Subject(instance(1, 1), failing);
+        HealthChecks.Subject second = new HealthChecks.Subject(instance(1, 1), failing);
+        HealthChecks.Subject third = new HealthChecks.Subject(instance(1, 1), failing);
+        assertThat(checks.watch(List.of(first), now)).isEmpty();
+        assertThat(checks.watch(List.of(second, third, first), now))
+                .containsExactly(new HealthEffect.Declare(second.instance(), false, ""));
+    }
 }

@@ -235,10 +235,9 @@ class NettyProberTest {
         try (NettyProber careful = new NettyProber(new ProbeTargets(List.of(), List.of(), false), 8)) {
             int port = says("HTTP/1.1 200 OK\r\n\r\n");
             for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
-                assertThat(found(careful, instance(new HealthProbe.Tcp(), host, port))
-                                .outcome())
-                        .as(host)
-                        .isEqualTo(Checked.Outcome.UNKNOWN);
+                Finding finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
+                assertThat(finding.outcome()).as(host).isEqualTo(Checked.Outcome.UNKNOWN);
+                assertThat(finding.barred()).as(host).isTrue();
             }
         }
     }
