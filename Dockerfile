@@ -25,9 +25,9 @@ WORKDIR /src
 COPY . .
 RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS}" ./tagbahn --version
 # A Java of the modules that the class path asks for, and of two that nothing names: elliptic curves for TLS, and jcmd
-# to look into a node that runs (docker exec NODE jcmd 1 Thread.print).
+# to look into a node that runs (docker exec NODE jcmd 1 Thread.print). Warnings of jdeps come before its list.
 RUN set -eu; lib=cli/target/tagbahn/lib; \
-    modules=$(jdeps --ignore-missing-deps --multi-release 17 --print-module-deps "$lib"/*.jar); \
+    modules=$(jdeps --ignore-missing-deps --multi-release 17 --print-module-deps "$lib"/*.jar | tail -n 1); \
     jlink --add-modules "$modules,jdk.crypto.ec,jdk.jcmd" --output /opt/java \
         --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2; \
     /opt/java/bin/java -Xshare:dump
