@@ -72,7 +72,8 @@ final class Budget {
         }
     }
 
-    private void look() {
+    /** To be called before what may take as long as thousands of steps. */
+void look() {
         long now = ticker.getAsLong();
         if (endNanos - now <= 0) {
             throw fail(new Overloaded(

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import org.apache.jena.sparql.expr.E_StrAfter;
+
+import org.apache.jena.sparql.expr.E_StrBefore;
+
+import org.apache.jena.sparql.expr.E_StrContains;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jena.graph.Node;
@@ -160,7 +166,10 @@ final class MeteredValues extends ExprTransformCopy {
 
         @Override
         protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
-            long before = argumentChars;
+            if (getArg() instanceof E_StrContains || getArg() instanceof E_StrBefore || getArg() instanceof E_StrAfter) {
+budget.look(); // at worst a search takes the product of both lengths
+}
+long before = argumentChars;
             NodeValue value;
             depth++;
             try {
