@@ -64,7 +64,8 @@
     <lint.newer/>
 
     <!-- Extra arguments of the JVM that runs the tests; profiles add to it. -->
-    <test.jvmArgs>-Xmx1g -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</test.jvmArgs>
+    <!-- Tests are over before the second compiler would pay; nodes that they start as processes have it. -->
+    <test.jvmArgs>-Xmx1g -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</test.jvmArgs>
   </properties>
 
   <dependencyManagement>

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,8 +31,7 @@ final class BenchIT {
     void thesisPrintsARowForEachExperimentAndKeepsWhatWasAskedFor() throws IOException {
         Path tags = folder.resolve("tags.txt");
         Files.write(tags, IntStream.range(0, 40).mapToObj(i -> "urn:tag:" + i).toList());
-        try (TestingProcess bench = TestingProcess.start(
-                folder,
+        try (TestingProcess bench = started(
                 "bench",
                 "thesis",
                 "--nodes",
@@ -89,8 +89,7 @@ final class BenchIT {
 
     @Test
     void loadPrintsARowForEachOperationAndRate() {
-        try (TestingProcess bench = TestingProcess.start(
-                folder,
+        try (TestingProcess bench = started(
                 "bench",
                 "load",
                 "--operation",
@@ -136,8 +135,7 @@ final class BenchIT {
 
     @Test
     void scalePrintsWhatEachOperationCostsAndKeepsAllTables() throws IOException {
-        try (TestingProcess bench = TestingProcess.start(
-                folder,
+        try (TestingProcess bench = started(
                 "bench",
                 "scale",
                 "--tags",
@@ -256,7 +254,7 @@ final class BenchIT {
     private JsonArray rows(String measurement, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("bench", measurement, "--out", "results", "--json"));
         arguments.addAll(List.of(options));
-        try (TestingProcess bench = TestingProcess.start(folder, arguments.toArray(String[]::new))) {
+        try (TestingProcess bench = started(arguments.toArray(String[]::new))) {
             assertThat(bench.exitCode()).as(bench.err()).isZero();
             return JsonParser.parseString(bench.out()).getAsJsonObject().getAsJsonArray("rows");
         }
@@ -297,5 +295,11 @@ final class BenchIT {
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.out()).isEmpty();
         assertThat(outcome.err()).startsWith("tagbahn: ");
+    }
+
+    /** The figures are not looked at, so none of the many JVMs needs its second compiler. */
+    private TestingProcess started(String... arguments) {
+        return TestingProcess.start(
+                folder, TestingProcess.script(), Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);
     }
 }

@@ -37,7 +37,7 @@ final class LoadBenchIT {
                 Duration.ofMinutes(1),
                 2,
                 Duration.ZERO,
-                Duration.ofSeconds(1));
+                Duration.ofMillis(sweep ? 400 : 1_000));
     }
 
     @Test
@@ -51,6 +51,7 @@ final class LoadBenchIT {
             assertThat(row.outcome().latencyNanos().getTotalCount())
                     .isEqualTo(row.outcome().calls());
             assertThat(row.echo().callsPerSecond()).isPositive();
+            assertThat(row.rawEchoPerSecond()).isPresent();
             assertThat(row.ratePerSecond()).isEmpty();
             assertThat(row.nodes()).isPresent();
             assertThat(row.micros(50)).isPositive().isLessThanOrEqualTo(row.micros(99.99));

@@ -71,9 +71,12 @@ final class Keytool {
     }
 
     private static void run(List<String> line) throws IOException {
+        List<String> quick = new ArrayList<>(line);
+        // It is over before the second compiler would pay.
+        quick.add(1, "-J-XX:TieredStopAtLevel=1");
         Path output = Files.createTempFile("keytool", ".txt");
         try {
-            Process process = new ProcessBuilder(line)
+            Process process = new ProcessBuilder(quick)
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
