@@ -156,7 +156,8 @@ final class DeploymentsTest {
     @Test
     void aRolloutWaitsUntilTheOldAddressOfAPodIsForgotten() {
         Map<?, ?> set = requireNonNull(manifests().get("StatefulSet/tagbahn"));
-        Map<?, ?> container = map(list(at(set, "spec", "template", "spec", "containers")).get(0));
+        Map<?, ?> container =
+                map(list(at(set, "spec", "template", "spec", "containers")).get(0));
         int dnsSeconds = 30;
         int jvmSeconds = 5;
         int nodeSeconds = 10;

@@ -214,8 +214,8 @@ public final class LoadBench implements AutoCloseable {
         }
         try {
             Duration length = onEcho(stage).length().dividedBy(2);
-int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-RawEcho.run(threads, plan.connections(), plan.inFlight(), bytes, length.dividedBy(2)); // to warm up
+            int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
+            RawEcho.run(threads, plan.connections(), plan.inFlight(), bytes, length.dividedBy(2)); // to warm up
             return OptionalDouble.of(RawEcho.run(threads, plan.connections(), plan.inFlight(), bytes, length)
                     .messagesPerSecond());
         } catch (InterruptedException e) {

@@ -134,7 +134,9 @@ final class TagbahnNameResolver extends NameResolver {
         }
         taken = resolution;
         List<EquivalentAddressGroup> groups = resolution.found().groups();
-        tell(groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.nobody(target)) : StatusOr.fromValue(groups), config);
+        tell(
+                groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.nobody(target)) : StatusOr.fromValue(groups),
+                config);
     }
 
     private void cancelRetry() {

@@ -100,7 +100,8 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     }
 
     private NameResolver resolver(TagbahnTarget target, NameResolver.Args args) {
-        Addresses called = new Addresses(target.port(), ThreadLocalRandom.current().nextInt(), InetAddress::getAllByName);
+        Addresses called =
+                new Addresses(target.port(), ThreadLocalRandom.current().nextInt(), InetAddress::getAllByName);
         if (given.isEmpty()) {
             String addresses =
                     target.registry().map(Objects::toString).orElseGet(TagbahnNameResolverProvider::registryDefault);

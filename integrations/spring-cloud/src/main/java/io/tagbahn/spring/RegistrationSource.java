@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
-import io.tagbahn.model.Tag;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -9,7 +8,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.wire.WireLease;
+import io.tagbahn.model.Tag;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

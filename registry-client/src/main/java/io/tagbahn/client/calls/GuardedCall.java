@@ -269,12 +269,12 @@ final class GuardedCall<T> {
         private void failed(Throwable error) {
             Throwable cause = FailureKind.unwrap(error);
             boolean isOver = parts.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
-FailureKind said = kind(cause);
-// STOP is also what a host says that got to an attempt too late: another may be in time for the call.
-boolean dropped = isOver && said == FailureKind.ANSWERED && cause instanceof Overloaded;
-FailureKind kind = dropped ? FailureKind.REJECTED : said;
-boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
-boolean first = settle(
+            FailureKind said = kind(cause);
+            // STOP is also what a host says that got to an attempt too late: another may be in time for the call.
+            boolean dropped = isOver && said == FailureKind.ANSWERED && cause instanceof Overloaded;
+            FailureKind kind = dropped ? FailureKind.REJECTED : said;
+            boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
+            boolean first = settle(
                     switch (kind) {
                         case NOT_SENT, HOST_FAILED -> FailureOrAnswer.HOST_FAILURE;
                         case REJECTED -> FailureOrAnswer.REJECTION;

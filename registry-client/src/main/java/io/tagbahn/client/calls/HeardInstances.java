@@ -25,7 +25,7 @@ final class HeardInstances {
     static final Duration DOUBT = Duration.ofSeconds(30);
 
     private final Refill refill = new Refill(DOUBT);
-private Optional<List<Instance>> shown = Optional.empty();
+    private Optional<List<Instance>> shown = Optional.empty();
     private List<Instance> newest = List.of();
     private OptionalLong doubtedUntil = OptionalLong.empty();
 

@@ -61,7 +61,7 @@ final class HostRoster {
         this.config = config;
         this.nanos = nanos;
         this.tally = tally;
-this.refill = new Refill(config.spread().keepWhenEmpty());
+        this.refill = new Refill(config.spread().keepWhenEmpty());
         this.latencies = new TierLatencies(nanos.getAsLong());
         this.outliers = config.ejection().map(Outliers::new);
     }
@@ -82,7 +82,7 @@ this.refill = new Refill(config.spread().keepWhenEmpty());
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
         refill.heard(now);
-if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
+        if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
                 tally.tell(new CallEvent.HostsKept(tracked.size()));

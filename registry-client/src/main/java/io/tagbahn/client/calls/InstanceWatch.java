@@ -53,7 +53,12 @@ public final class InstanceWatch implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param after runs a task after a delay, on the thread on which the feed tells */
-    InstanceWatch(CallTarget target, HostFeed feed, Listener listener, LongSupplier nanos, BiConsumer<Duration, Runnable> after) {
+    InstanceWatch(
+            CallTarget target,
+            HostFeed feed,
+            Listener listener,
+            LongSupplier nanos,
+            BiConsumer<Duration, Runnable> after) {
         this.target = target;
         this.feed = feed;
         this.listener = listener;
@@ -113,7 +118,8 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument where one of the target's tags is none
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
-        return new InstanceWatch(target, new RegistryFeed(registry, target), listener, registry.nanos(), registry::after);
+        return new InstanceWatch(
+                target, new RegistryFeed(registry, target), listener, registry.nanos(), registry::after);
     }
 
     public CallTarget target() {

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import java.util.List;
-
-import java.util.Iterator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Instance;
@@ -14,6 +10,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
@@ -148,17 +146,22 @@ final class CallerRetriesTest extends CallerFixture {
         assertThat(asked).hasSize(1);
     }
 
-@Test
-void attemptThatAHostDropsForItsDeadlineIsMadeElsewhere() {
-Caller caller = callerOf(3, CallerConfig.defaults().withAttemptTimeout(Duration.ofMillis(100)).withRetry(AT_ONCE));
-CompletableFuture<String> first = new CompletableFuture<>();
-Iterator<CompletableFuture<String>> attempts = List.of(first, CompletableFuture.completedFuture("page")).iterator();
-CompletableFuture<String> answer = call(caller, Idempotency.IDEMPOTENT, host -> attempts.next());
+    @Test
+    void attemptThatAHostDropsForItsDeadlineIsMadeElsewhere() {
+        Caller caller = callerOf(
+                3,
+                CallerConfig.defaults()
+                        .withAttemptTimeout(Duration.ofMillis(100))
+                        .withRetry(AT_ONCE));
+        CompletableFuture<String> first = new CompletableFuture<>();
+        Iterator<CompletableFuture<String>> attempts =
+                List.of(first, CompletableFuture.completedFuture("page")).iterator();
+        CompletableFuture<String> answer = call(caller, Idempotency.IDEMPOTENT, host -> attempts.next());
 
-time.pass(Duration.ofMillis(78));
-first.completeExceptionally(new Overloaded("the deadline has passed", Signal.STOP, Optional.empty()));
-time.pass(Duration.ofMillis(20));
+        time.pass(Duration.ofMillis(78));
+        first.completeExceptionally(new Overloaded("the deadline has passed", Signal.STOP, Optional.empty()));
+        time.pass(Duration.ofMillis(20));
 
-assertThat(answer).isCompletedWithValue("page");
-}
+        assertThat(answer).isCompletedWithValue("page");
+    }
 }

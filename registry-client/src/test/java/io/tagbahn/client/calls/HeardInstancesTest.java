@@ -99,21 +99,21 @@ class HeardInstancesTest {
         assertThat(believed()).containsExactly(B);
     }
 
-@Test
-void aChangeLongAfterAnOutageIsBelieved() {
-listed(true, A, B);
-unheardFor(Duration.ofMinutes(1));
-now = now.plus(HeardInstances.DOUBT);
-listed(true, B);
-assertThat(believed()).containsExactly(B);
-}
+    @Test
+    void aChangeLongAfterAnOutageIsBelieved() {
+        listed(true, A, B);
+        unheardFor(Duration.ofMinutes(1));
+        now = now.plus(HeardInstances.DOUBT);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
 
-@Test
-void oneFailedQuestionIsNoOutage() {
-listed(true, A, B);
-unheardFor(Duration.ZERO);
-now = now.plusSeconds(5);
-listed(true, B);
-assertThat(believed()).containsExactly(B);
-}
+    @Test
+    void oneFailedQuestionIsNoOutage() {
+        listed(true, A, B);
+        unheardFor(Duration.ZERO);
+        now = now.plusSeconds(5);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
 }

@@ -16,8 +16,8 @@ class InstanceWatchTest {
     private final SteppedTime time = new SteppedTime(0);
     private final List<Integer> sizesTold = new ArrayList<>();
     private final List<Instance> one = TestingHosts.hosts(1);
-    private final InstanceWatch watch =
-            new InstanceWatch(TestingHosts.BOOKS, hosts, instances -> sizesTold.add(instances.size()), time, time::after);
+    private final InstanceWatch watch = new InstanceWatch(
+            TestingHosts.BOOKS, hosts, instances -> sizesTold.add(instances.size()), time, time::after);
 
     @BeforeEach
     void theLastInstanceGoes() {

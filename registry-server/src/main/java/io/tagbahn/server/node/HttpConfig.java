@@ -81,7 +81,12 @@ public record HttpConfig(Optional<ListenAddress> listen, boolean asked, int thre
                     "2m",
                     Duration.ofMillis(10),
                     DAY,
-                    "How long a connection without a request is kept."), Setting.text("http.local-names-only", "false", "Whether requests to other names than `localhost` and IP addresses are refused, as they always are on" + " the loopback; `true` or `false`. Keeps web pages from an open node (DNS rebinding)."));
+                    "How long a connection without a request is kept."),
+            Setting.text(
+                    "http.local-names-only",
+                    "false",
+                    "Whether requests to other names than `localhost` and IP addresses are refused, as they always are on"
+                            + " the loopback; `true` or `false`. Keeps web pages from an open node (DNS rebinding)."));
 
     private static final String LISTEN = "http.listen";
     private static final String OFF = "off";
@@ -110,7 +115,8 @@ public record HttpConfig(Optional<ListenAddress> listen, boolean asked, int thre
                         settings.number("http.outbound-bytes"),
                         settings.duration("http.head-timeout"),
                         settings.duration("http.stalled-timeout"),
-                        settings.duration("http.idle-timeout"), settings.isTrue("http.local-names-only")));
+                        settings.duration("http.idle-timeout"),
+                        settings.isTrue("http.local-names-only")));
     }
 
     private static ListenAddress address(String text) {

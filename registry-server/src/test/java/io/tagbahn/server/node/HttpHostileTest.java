@@ -333,14 +333,26 @@ final class HttpHostileTest {
         assertThat(node.counters().join()).doesNotContainKey("http.answers.500");
     }
 
-@Test
-void aPortOnAllAddressesRefusesOtherNamesWhereItIsToldTo(@TempDir Path own) throws IOException {
-Map<String, String> settings = Map.of("node.listen", "127.0.0.1:0", "node.data-dir", own.toString(), "http.listen", "0.0.0.0:0", "access.mode", "open", "http.local-names-only", "true");
-try (Node open = Node.start(NodeConfig.parse(settings));
-Socket socket = new Socket(InetAddress.getLoopbackAddress(), open.httpAddress().orElseThrow().getPort())) {
-send(socket, "GET /v1/status HTTP/1.1\r\n" + HOST + "\r\n");
-send(socket, "GET /v1/status HTTP/1.1\r\nhost: rebound.example\r\nconnection: close\r\n\r\n");
-assertThat(statuses(rest(socket))).containsExactly(200, 421);
-}
-}
+    @Test
+    void aPortOnAllAddressesRefusesOtherNamesWhereItIsToldTo(@TempDir Path own) throws IOException {
+        Map<String, String> settings = Map.of(
+                "node.listen",
+                "127.0.0.1:0",
+                "node.data-dir",
+                own.toString(),
+                "http.listen",
+                "0.0.0.0:0",
+                "access.mode",
+                "open",
+                "http.local-names-only",
+                "true");
+        try (Node open = Node.start(NodeConfig.parse(settings));
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(),
+                        open.httpAddress().orElseThrow().getPort())) {
+            send(socket, "GET /v1/status HTTP/1.1\r\n" + HOST + "\r\n");
+            send(socket, "GET /v1/status HTTP/1.1\r\nhost: rebound.example\r\nconnection: close\r\n\r\n");
+            assertThat(statuses(rest(socket))).containsExactly(200, 421);
+        }
+    }
 }

@@ -24,7 +24,8 @@ public record HttpLimits(
         long outboundBytesMax,
         Duration headTimeout,
         Duration stalledTimeout,
-        Duration idleTimeout, boolean localNamesOnly) {
+        Duration idleTimeout,
+        boolean localNamesOnly) {
 
     public HttpLimits {
         if (connectionsMax < 1 || headBytesMax < 1 || bodyBytesMax < 0) {
@@ -41,6 +42,8 @@ public record HttpLimits(
                 inboundBytesMax,
                 outboundBytesMax,
                 headTimeout,
-                stalledTimeout, idleTimeout, localNamesOnly);
+                stalledTimeout,
+                idleTimeout,
+                localNamesOnly);
     }
 }

@@ -83,7 +83,7 @@ final class StreamTurns {
         isDue.set(false);
         if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
             boolean wasFull = pieces == PIECES_MAX || ticker.getAsLong() - beganNanos >= TURN_NANOS_MAX;
-loop.schedule(this::turn, wasFull ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
+            loop.schedule(this::turn, wasFull ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 }

@@ -73,7 +73,7 @@ final class Budget {
     }
 
     /** To be called before what may take as long as thousands of steps. */
-void look() {
+    void look() {
         long now = ticker.getAsLong();
         if (endNanos - now <= 0) {
             throw fail(new Overloaded(

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
-import org.apache.jena.sparql.expr.E_StrAfter;
-
-import org.apache.jena.sparql.expr.E_StrBefore;
-
-import org.apache.jena.sparql.expr.E_StrContains;
-
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jena.graph.Node;
@@ -20,6 +14,9 @@ import org.apache.jena.sparql.algebra.op.OpTopN;
 import org.apache.jena.sparql.algebra.walker.Walker;
 import org.apache.jena.sparql.core.VarExprList;
 import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.expr.E_StrAfter;
+import org.apache.jena.sparql.expr.E_StrBefore;
+import org.apache.jena.sparql.expr.E_StrContains;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.ExprFunction0;
@@ -100,7 +97,8 @@ final class MeteredValues extends ExprTransformCopy {
             return aggregator;
         }
         // A sum is a new value even where a variable is summed.
-        boolean sums = aggregator.getName().equals("SUM") || aggregator.getName().equals("AVG");
+        boolean sums =
+                aggregator.getName().equals("SUM") || aggregator.getName().equals("AVG");
         ExprList arguments = new ExprList();
         for (Expr argument : aggregator.getExprList()) {
             arguments.add(sums && !argument.isFunction() ? new Made(argument, true) : kept(argument));
@@ -122,7 +120,9 @@ final class MeteredValues extends ExprTransformCopy {
         if (!node.isLiteral()) {
             return node.toString().length();
         }
-        long type = value.isNumber() || value.isBoolean() ? 0 : node.getLiteralDatatypeURI().length();
+        long type = value.isNumber() || value.isBoolean()
+                ? 0
+                : node.getLiteralDatatypeURI().length();
         return type + node.getLiteralLexicalForm().length();
     }
 
@@ -166,10 +166,12 @@ final class MeteredValues extends ExprTransformCopy {
 
         @Override
         protected NodeValue evalSpecial(Binding row, FunctionEnv environment) {
-            if (getArg() instanceof E_StrContains || getArg() instanceof E_StrBefore || getArg() instanceof E_StrAfter) {
-budget.look(); // at worst a search takes the product of both lengths
-}
-long before = argumentChars;
+            if (getArg() instanceof E_StrContains
+                    || getArg() instanceof E_StrBefore
+                    || getArg() instanceof E_StrAfter) {
+                budget.look(); // at worst a search takes the product of both lengths
+            }
+            long before = argumentChars;
             NodeValue value;
             depth++;
             try {
