@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  *
  * <p>Reading: a limited token reads what its limits name, nothing else. Registering: the service name has to be within the
  * limits of names where there are any, all tags within the limits of tags where there are any; a tag that is a plain name
- * has to be within those of names, or where there are none, of tags.
+ * has to be within those of names, or where there are none, of tags. Where names are not limited, a registration
+ * without any tag is outside: nothing would tell it from those of other services.
  */
 public final class Demands {
 
@@ -163,7 +164,9 @@ public final class Demands {
                 return Optional.of(shown(tag.spelling()));
             }
         }
-        return Optional.empty();
+        boolean isAnchored =
+                limits.isOfNames() || reach.holds(asTag) || tags.stream().anyMatch(reach::holds);
+        return isAnchored ? Optional.empty() : Optional.of("'" + shown(name) + "' without a tag");
     }
 
     /** Whether a caller may see an entry, under one of its tags or names, in a listing. */

@@ -342,6 +342,27 @@ class AccessTest {
         assertThat(books.names()).containsExactlyInAnyOrder(NS + "Novel", "<" + NS + "Book> <" + NS + "about> \"x\"");
     }
 
+    @Test
+    void tokenForAConceptHasNoHoldOnServicesWithoutTags() {
+        Node node = node("a");
+        AccessCaller operator = operator(node);
+        TokenQuery query = new TokenQuery(List.of(Scope.REGISTER, Scope.OPERATE))
+                .setLimits(new TokenLimits().setConcepts(List.of(NS + "Book")));
+        AccessCaller books = caller(node, operator.create(query).getToken());
+        operator.register("p", "payments");
+
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.register("p", "books", NS + "Book"));
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.register("q", "payments"));
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.register("q", "payments", "payments"));
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.setStatus("p"));
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.deregister("p", 0));
+
+        assertThat(operator.discover("payments")).isEqualTo(1);
+        books.register("b", "books", NS + "Book");
+        books.deregister("b", 0);
+        assertThat(operator.names()).containsExactly("payments");
+    }
+
     private NewToken tokenFor(AccessCaller operator, String name) {
         return operator.create(new TokenQuery(List.of(Scope.REGISTER, Scope.READ, Scope.OPERATE))
                 .setLimits(new TokenLimits().setNames(List.of(name))));
