@@ -10,8 +10,11 @@ import io.tagbahn.peer.Place;
 import io.tagbahn.server.access.Demands;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.store.Buckets;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -49,16 +52,39 @@ public final class RegistrationsService {
             }
             Place from =
                     cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(Place.START);
-            return cluster.get()
-                    .records(from, most, deadlineNanos)
-                    .thenApply(found -> new RegistrationsPage(
-                            found.records().stream()
-                                    .filter(record -> maySee(caller, record))
-                                    .map(seen -> shownTo(caller, seen))
-                                    .toList(),
-                            found.next().map(next -> new RegistrationsCursor(next).text()),
-                            found.degraded()));
+            return page(caller, from, most, false, deadlineNanos);
         });
+    }
+
+    /** A cursor can be read: it names no instance that its caller may not see. */
+    private CompletionStage<RegistrationsPage> page(
+            Principal caller, Place from, int most, boolean degradedSoFar, long deadlineNanos) {
+        int read = caller.isUnlimited() ? most : REGISTRATIONS_PER_PAGE_MAX;
+        return cluster.get().records(from, read, deadlineNanos).thenCompose(found -> {
+            boolean degraded = degradedSoFar || found.degraded();
+            List<Change.RecordCopy> seen = found.records().stream()
+                    .filter(record -> maySee(caller, record))
+                    .toList();
+            List<Change.RecordCopy> told = seen.subList(0, Math.min(most, seen.size()));
+            Optional<Place> next = found.next();
+            if (!caller.isUnlimited() && (next.isPresent() || seen.size() > most)) {
+                if (told.isEmpty() && next.orElseThrow().bucket() == from.bucket()) {
+                    return page(caller, next.orElseThrow(), most, degraded, deadlineNanos);
+                }
+                next = Optional.of(
+                        told.isEmpty()
+                                ? new Place(next.orElseThrow().bucket(), Optional.empty())
+                                : behind(told.get(told.size() - 1).id()));
+            }
+            return CompletableFuture.completedFuture(new RegistrationsPage(
+                    told.stream().map(record -> shownTo(caller, record)).toList(),
+                    next.map(place -> new RegistrationsCursor(place).text()),
+                    degraded));
+        });
+    }
+
+    private static Place behind(InstanceId id) {
+        return new Place(Buckets.of(id), Optional.of(id));
     }
 
     /**
