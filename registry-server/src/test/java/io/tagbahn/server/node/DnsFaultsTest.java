@@ -194,6 +194,19 @@ class DnsFaultsTest {
         assertThat(answer.additional()).isEmpty();
     }
 
+    /** Resolvers would remember that there is no such name. */
+    @Test
+    void serviceThatIsMoreThanTheNodeSendsIsNotSaidToBeUnknown() {
+        at.restart(Map.of("rpc.frame-bytes", "65536"));
+        for (int i = 0; i < 30; i++) {
+            at.caller()
+                    .register(instance("i" + i, "large", "10.0.0." + (i + 1), 80)
+                            .setMetadata(Map.of("k", "v".repeat(4_000))));
+        }
+
+        assertThat(at.dns().tcp("large.service.tagbahn.", Type.A).code()).isEqualTo(Rcode.SERVFAIL);
+    }
+
     // ------------------------------------------------------------ nothing there
 
     /** FF-21: IPv6 asked for first, and names that nobody knows yet. */

@@ -11,6 +11,7 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.service.FoundByMeaning;
 import io.tagbahn.server.service.MeaningService;
@@ -158,7 +159,10 @@ final class Answers {
         if (!NamesByCase.isName(service.asked())) {
             throw new InvalidServiceName("no name that DNS can spell", service.asked());
         }
-        return registry.tagDiscover(spellings(service), CallContext.NONE).thenApply(Answers::distinct);
+        List<String> spellings = spellings(service);
+        // What is no tag is refused here: any later refusal says nothing on whether the name is there.
+        spellings.forEach(Tag::parse);
+        return registry.tagDiscover(spellings, CallContext.NONE).thenApply(Answers::distinct);
     }
 
     /** Under what to look; a name that came up just now may not be known yet. */
@@ -198,9 +202,6 @@ final class Answers {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof NoPeersAvailable) {
             return none(target);
-        }
-        if (cause instanceof InvalidArgument || cause instanceof InvalidServiceName) {
-            return Found.NO_SUCH_NAME;
         }
         if (cause instanceof Unauthorized) {
             return Found.REFUSED;
