@@ -5,17 +5,20 @@ import static io.tagbahn.server.node.TestingWeb.encoded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,7 +85,9 @@ final class HttpAccessTest {
 
     private static Answer send(String method, String path, String body, String token) {
         HttpRequest.Builder request = request(path, token).method(method, TestingWeb.body(body));
-        String type = body.startsWith("{") ? "application/json" : "text/turtle";
+        String type = body.startsWith("{")
+                ? "application/json"
+                : body.startsWith("ASK") ? "application/sparql-query" : "text/turtle";
         return web.send(body.isEmpty() ? request : request.header("content-type", type));
     }
 
@@ -121,6 +126,8 @@ final class HttpAccessTest {
                 new Call("POST /v1/tokens", "", "{'scopes':['read']}", 401, 403, 201),
                 new Call("DELETE /v1/tokens/{id}", "", "", 401, 403, 404),
                 new Call("GET /v1/sparql", "?query=ASK%7B%7D", "", 401, 403, 200),
+                new Call("POST /v1/sparql", "", "ASK {}", 401, 403, 200),
+                new Call("GET /v1/vocabulary", "", "", 200, 200, 200),
                 new Call("GET /metrics", "", "", 401, 200, 200));
     }
 
@@ -204,6 +211,36 @@ final class HttpAccessTest {
         Answer refused = send("DELETE", "/v1/instances/s", "", limited);
         assertThat(refused.status()).isEqualTo(403);
         assertThat(refused.response().body()).doesNotContain(NS + "Work");
+    }
+
+    @Test
+    void cursorsOfRegistrationsNameNoneOutsideTheLimits() {
+        List<String> own = new ArrayList<>(List.of("s"));
+        try (AccessCaller operator = new AccessCaller(node, full)) {
+            for (int i = 0; i < 2_500; i++) {
+                operator.register("hidden-" + i, "others");
+            }
+            for (String id : List.of("s1", "s2")) {
+                operator.register(id, "shop");
+                own.add(id);
+            }
+            List<String> told = new ArrayList<>();
+            String cursor = "";
+            do {
+                JsonNode page = get("/v1/instances?limit=1" + (cursor.isEmpty() ? "" : "&cursor=" + cursor), limited)
+                        .json();
+                page.get("instances").forEach(each -> told.add(each.get("id").asText()));
+                cursor = page.path("nextCursor").asText();
+                assertThat(Base64.getUrlDecoder().decode(cursor.replaceFirst("^1\\.", "")))
+                        .asString(StandardCharsets.UTF_8)
+                        .doesNotContain("hidden");
+            } while (!cursor.isEmpty());
+            assertThat(told).containsExactlyInAnyOrderElementsOf(own);
+            for (int i = 0; i < 2_500; i++) {
+                operator.deregister("hidden-" + i, 0);
+            }
+            List.of("s1", "s2").forEach(id -> operator.deregister(id, 0));
+        }
     }
 
     @Test

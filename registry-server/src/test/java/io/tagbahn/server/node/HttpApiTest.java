@@ -186,7 +186,17 @@ final class HttpApiTest {
         assertThat(ids(list("/v1/services/s/instances?metadata.v=2"))).containsExactly("b");
         assertThat(ids(list("/v1/services/s/instances?tag=t"))).containsExactly("a");
         assertThat(ids(list("/v1/services/s/instances?near=zone=z2"))).containsExactly("b", "a");
+        assertThat(ids(list("/v1/services/s/instances?tag=of-nobody"))).isEmpty();
         assertThat(ids(list("/v1/instances"))).containsExactlyInAnyOrder("a", "b", "c");
+        for (Map.Entry<String, String> first : Map.of("z1", "a", "z2", "b").entrySet()) {
+            assertThat(ids(list("/v1/instances?status=up&near=zone=" + first.getKey())))
+                    .startsWith(first.getValue());
+            assertThat(web.get("/v1/sd?near=zone=" + first.getKey())
+                            .json()
+                            .at("/0/labels/__meta_tagbahn_id")
+                            .asText())
+                    .isEqualTo(first.getValue());
+        }
         assertThat(ids(list("/v1/instances?status=draining"))).containsExactly("c");
         assertThat(ids(list("/v1/instances?metadata.v=1&zone=z2"))).containsExactly("c");
         assertThat(ids(list("/v1/instances?tag=t"))).containsExactly("a");
@@ -477,12 +487,19 @@ final class HttpApiTest {
                 "/v1/owners?tag=s",
                 "/v1/lookups?tag=s",
                 "/v1/tokens",
+                "/v1/vocabulary",
+                "/metrics",
+                "/v1/sparql?query=" + encoded("SELECT * { ?s ?p ?o } LIMIT 1"),
                 "/v1/matches?explain=true&concept=" + encoded(NS + "Obra"))) {
             check(factory, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));
         }
         check(factory, document, seen, "get", "/v1/watch", web.get("/v1/watch?concept=" + encoded(NS + "Obra")));
         check(factory, document, seen, "get", "/v1/instances/{id}", web.get("/v1/instances/a"));
         check(factory, document, seen, "get", "/v1/services/{name}/instances", web.get("/v1/services/s/instances"));
+        Answer asked = web.send(web.request("/v1/sparql")
+                .header("content-type", "application/sparql-query")
+                .POST(TestingWeb.body("ASK {}")));
+        check(factory, document, seen, "post", "/v1/sparql", asked);
         check(factory, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
         check(
                 factory,

@@ -145,15 +145,22 @@ class TracingTest {
         // On a busy machine a node may be too late, and the answer then says that entries are missing: asked again.
         AtomicInteger trace = new AtomicInteger(3);
         eventually(() -> {
-            HttpResponse<String> listed = names(trace.incrementAndGet());
+            HttpResponse<String> listed = get("/v1/services", trace.incrementAndGet());
             return listed.statusCode() == 200 && !listed.body().contains("\"degraded\":true");
         });
         assertTrace(trace.get(), "GET /v1/services", "entries", Set.of("n2", "n3"));
     }
 
-    private HttpResponse<String> names(int trace) {
+    @Test
+    void aQueryInSparqlIsPartOfItsTrace() {
+        start(collector.endpoint(), "0");
+        get("/v1/sparql?query=ASK%7B%7D", 1);
+        assertTrace(1, "GET /v1/sparql", "none", Set.of());
+    }
+
+    private HttpResponse<String> get(String path, int trace) {
         int port = cluster.node("n1").httpAddress().orElseThrow().getPort();
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/services"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .header("traceparent", "00-" + traceId(trace) + "-" + CLIENT_SPAN + "-01")
                 .build();
         return HttpClient.newHttpClient()

@@ -6,7 +6,6 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.server.store.Peer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Which instances of those that were found are told, and in which order.
@@ -84,14 +84,15 @@ record Filter(
     }
 
     List<Peer> of(List<Peer> peers) {
-        List<Peer> left = new ArrayList<>(peers.size());
-        for (Peer peer : peers) {
-            if (lets(peer.instance())) {
-                left.add(peer);
-            }
-        }
-        near.ifPresent(place -> left.sort(
-                Comparator.comparingInt(peer -> place.distanceTo(peer.instance().locality()))));
-        return left;
+        return ordered(peers.stream().filter(peer -> lets(peer.instance())).toList(), Peer::instance);
+    }
+
+    /** The nearest first, where a place was given; otherwise as they are. */
+    <T> List<T> ordered(List<T> all, Function<T, Instance> instance) {
+        return near.map(place -> all.stream()
+                        .sorted(Comparator.comparingInt(
+                                each -> place.distanceTo(instance.apply(each).locality())))
+                        .toList())
+                .orElse(all);
     }
 }

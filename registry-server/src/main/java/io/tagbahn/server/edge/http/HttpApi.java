@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** What the HTTP port serves: the registry's resources, and those of other parts of the node. */
 public final class HttpApi {
@@ -52,8 +53,9 @@ public final class HttpApi {
         routes.addAll(new TokenRoutes(access).routes());
         routes.add(Pages.fixed(OPENAPI, Json.TYPE, document(), Map.of("access-control-allow-origin", "*")));
         routes.addAll(Pages.onClassPath().routes());
-        tracing.ifPresent(spans -> routes.replaceAll(route -> traced(route, spans)));
-        return new HttpApi(new Routes(routes, resources));
+        UnaryOperator<Route> served =
+                route -> tracing.map(spans -> traced(route, spans)).orElse(route);
+        return new HttpApi(new Routes(routes, resources, served));
     }
 
     private static Route traced(Route route, Tracing tracing) {

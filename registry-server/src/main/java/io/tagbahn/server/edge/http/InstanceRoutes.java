@@ -194,7 +194,7 @@ final class InstanceRoutes {
                 kept.add(each);
             }
         }
-        return kept;
+        return filter.ordered(kept, Registered::instance);
     }
 
     private CompletionStage<Reply> instance(HttpCall call) {
@@ -208,8 +208,9 @@ final class InstanceRoutes {
         List<String> tags = call.parameters("tag");
         CompletionStage<FoundPeers> found = registry.discover(call.name(), call.context());
         if (!tags.isEmpty()) {
-            found = found.thenCompose(peers ->
-                    registry.tagDiscover(tags, call.context()).thenApply(tagged -> intersection(peers, tagged, tags)));
+            found = found.thenCompose(peers -> registry.tagDiscover(tags, call.context())
+                    .exceptionally(Problems.whereNoPeers(new PeersByTag(Map.of(), false)))
+                    .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
         return found.thenApply(peers -> Reply.json(json -> {
             json.writeStartObject();

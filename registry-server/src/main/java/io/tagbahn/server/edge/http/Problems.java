@@ -21,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /** What went wrong, as HTTP tells it: a problem in JSON (RFC 9457), with what the caller can decide by. */
 final class Problems {
@@ -208,5 +210,16 @@ final class Problems {
                         "The body's type is not taken",
                         (type.isEmpty() ? "no type" : "'" + type + "'") + " is not " + wanted)
                 .at("content-type");
+    }
+
+    /** For those to whom it is no problem that nobody was found: gives this instead, and leaves other errors as they are. */
+    static <T> Function<Throwable, T> whereNoPeers(T none) {
+        return error -> {
+            Throwable cause = error.getCause() == null ? error : error.getCause();
+            if (cause instanceof NoPeersAvailable) {
+                return none;
+            }
+            throw new CompletionException(cause);
+        };
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** All that the HTTP port serves, by path and method. Immutable. */
 final class Routes {
@@ -19,6 +20,7 @@ final class Routes {
     private static final String ANY = "*";
 
     private final List<Route> all;
+    private final UnaryOperator<Route> served;
     private final Map<Integer, List<Entry>> byLength = new LinkedHashMap<>();
     private final Map<String, WebResource> mounted = new LinkedHashMap<>();
 
@@ -36,11 +38,15 @@ final class Routes {
         record NoSuchPath() implements Found {}
     }
 
-    /** @throws IllegalArgumentException where two have the same path */
-    Routes(List<Route> routes, List<WebResource> resources) {
-        all = List.copyOf(routes);
+    /**
+     * @param served makes of each route, and of each request to a resource, what is served in its place
+     * @throws IllegalArgumentException where two have the same path
+     */
+    Routes(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
+        this.served = served;
+        all = routes.stream().map(served).toList();
         Set<String> seen = new HashSet<>();
-        for (Route route : routes) {
+        for (Route route : all) {
             if (!seen.add(route.method() + " " + route.template())) {
                 throw new IllegalArgumentException("two routes for " + route.method() + " " + route.template());
             }
@@ -64,7 +70,7 @@ final class Routes {
         String asked = method.equals("HEAD") ? "GET" : method;
         Optional<WebResource> resource = resourceAt(target.path());
         if (resource.isPresent()) {
-            return new Found.At(mounted(resource.get(), asked), List.of());
+            return new Found.At(served.apply(mounted(resource.get(), asked)), List.of());
         }
         Set<String> allowed = new TreeSet<>();
         Found found = null;

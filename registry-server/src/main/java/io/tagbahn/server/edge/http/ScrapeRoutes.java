@@ -7,7 +7,6 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.service.Registered;
 import io.tagbahn.server.service.RegistrationsService;
@@ -22,8 +21,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** What Prometheus is to scrape, as its HTTP service discovery reads it: a group of one target for each instance. */
 final class ScrapeRoutes {
@@ -52,7 +51,7 @@ final class ScrapeRoutes {
         return instances(call)
                 .thenApply(found -> Reply.json(json -> {
                     json.writeStartArray();
-                    for (Instance instance : found) {
+                    for (Instance instance : filter.ordered(found, Function.identity())) {
                         if (filter.lets(instance)) {
                             target(json, instance, port);
                         }
@@ -100,13 +99,7 @@ final class ScrapeRoutes {
 
     /** Nothing to scrape is an answer: with an error, Prometheus would keep to what it knew. */
     private static CompletionStage<List<Instance>> orNone(CompletionStage<List<Instance>> found) {
-        return found.exceptionally(error -> {
-            Throwable cause = error.getCause() == null ? error : error.getCause();
-            if (cause instanceof NoPeersAvailable) {
-                return List.of();
-            }
-            throw new CompletionException(cause);
-        });
+        return found.exceptionally(Problems.whereNoPeers(List.of()));
     }
 
     private CompletionStage<List<Instance>> all(

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 
 final class OpenApiDocumentTest {
 
+    /** Resources that other parts of a node bring; tests of a whole node hold them to the document. */
+    private static final Set<String> OF_OTHER_PARTS = Set.of("/v1/sparql", "/v1/vocabulary", "/metrics");
+
     private final JsonNode document = document();
 
     private static JsonNode document() {
@@ -53,6 +56,10 @@ final class OpenApiDocumentTest {
                         .forEach(operation -> documented.put(
                                 operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
                                 queryParameters(operation.getValue()))));
+
+        documented
+                .keySet()
+                .removeIf(operation -> OF_OTHER_PARTS.contains(operation.split(" ", 2)[1]));
 
         assertThat(documented).isEqualTo(served);
     }

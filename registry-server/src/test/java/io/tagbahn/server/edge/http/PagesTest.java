@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class PagesTest {
 
     private final Routes routes =
-            new Routes(Pages.in("/io/tagbahn/server/edge/http/pages/").routes(), List.of());
+            new Routes(Pages.in("/io/tagbahn/server/edge/http/pages/").routes(), List.of(), route -> route);
 
     private WebResponse get(String path, Map<String, String> headers) {
         Routes.Found.At at = (Routes.Found.At) routes.find("GET", Target.parse(path));
