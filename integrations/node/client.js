@@ -44,13 +44,14 @@ function remedy(error) {
 
 class RegistryClient {
   /**
-   * @param {{nodes?: string[], caller?: string, token?: string, timeoutMillis?: number}} options
-   *   nodes: HOST:PORT of one or several; caller and token go into the context of every call
+   * @param {{nodes?: string[], caller?: string, token?: string, timeoutMillis?: number, tls?: object}} options
+   *   nodes: HOST:PORT of one or several; caller and token go into the context of every call; tls as for connect()
    */
-  constructor({ nodes = ['127.0.0.1:21300'], caller, token, timeoutMillis = 5000 } = {}) {
+  constructor({ nodes = ['127.0.0.1:21300'], caller, token, timeoutMillis = 5000, tls } = {}) {
     this.nodes = nodes;
     this.caller = caller;
     this.token = token;
+    this.tls = tls;
     this.timeoutMillis = timeoutMillis;
     this.connections = new Map();
     this.place = Math.floor(Math.random() * nodes.length);
@@ -77,7 +78,8 @@ class RegistryClient {
     if (!this.connections.has(key)) {
       const colon = node.lastIndexOf(':');
       const host = node.slice(0, colon).replace(/^\[|\]$/g, '');
-      this.connections.set(key, connect({ host, port: Number(node.slice(colon + 1)), timeoutMillis: WATCH_WAIT_MILLIS + 10000 }));
+      const port = Number(node.slice(colon + 1));
+      this.connections.set(key, connect({ host, port, tls: this.tls, timeoutMillis: WATCH_WAIT_MILLIS + 10000 }));
     }
     return this.connections.get(key);
   }
@@ -130,6 +132,20 @@ class RegistryClient {
   advertise(instance, serviceTags, more = {}) {
     return this.call('advertise', (context) => new types.RegisterQuery({
       instance: new types.Instance(instance), serviceTags, ...more, context: critical(context),
+    }));
+  }
+
+  /** Renews leases, each an { instanceId, generation } as a grant is; answers which are unknown and which superseded. */
+  heartbeat(leases) {
+    return this.call('heartbeat', (context) => new types.HeartbeatQuery({
+      leases: leases.map((lease) => new types.LeaseRef(lease)), context: critical(context),
+    }));
+  }
+
+  /** @param {{instanceId: string, generation?: number}} lease without a generation, whichever is there */
+  deregister({ instanceId, generation = 0 }) {
+    return this.call('deregister', (context) => new types.DeregisterQuery({
+      lease: new types.LeaseRef({ instanceId, generation }), context: critical(context),
     }));
   }
 
@@ -318,9 +334,7 @@ class KeptLease {
         return;
       }
       try {
-        const answer = await this.client.call('heartbeat', (context) => new types.HeartbeatQuery({
-          leases: [this.ref()], context: critical(context),
-        }));
+        const answer = await this.client.heartbeat([this.ref()]);
         failures = 0;
         if ((answer.superseded || []).length > 0) {
           this.onEvent('superseded');
@@ -352,7 +366,7 @@ class KeptLease {
     this.client.leases.delete(this);
     await this.running;
     if (!ended) {
-      await this.client.call('deregister', (context) => new types.DeregisterQuery({ lease: this.ref(), context: critical(context) }));
+      await this.client.deregister(this.ref());
     }
   }
 }

@@ -41,9 +41,7 @@ test('a lease is renewed past its end, registered again where the registry lost 
     // On a machine that is busy it may have been lost and registered again before.
     const registered = () => events.filter((event) => event === 'registered').length;
     const before = registered();
-    await client.call('deregister', (context) => new types.DeregisterQuery({
-      lease: new types.LeaseRef({ instanceId: lease.grant.instanceId, generation: 0 }), context,
-    }));
+    await client.deregister({ instanceId: lease.grant.instanceId });
     await until(() => registered() > before);
     assert.ok(events.includes('lost'));
     await lease.close();

@@ -7,6 +7,7 @@
 //   ./tagbahn serve &          a node on 127.0.0.1:21300
 //   npm install && npm run generate && npm run example
 
+const fs = require('node:fs');
 const { RegistryClient, types } = require('./client.js');
 const { address } = require('./registry.js');
 
@@ -19,6 +20,7 @@ async function main() {
   const registry = new RegistryClient({
     nodes: (process.env.TAGBAHN_REGISTRY || '127.0.0.1:21300').split(','),
     token: process.env.TAGBAHN_TOKEN,
+    tls: process.env.TAGBAHN_TLS_CA && { ca: fs.readFileSync(process.env.TAGBAHN_TLS_CA) },
     caller: 'node-example',
   });
   try {

@@ -17,11 +17,13 @@ const types = require(path.join(gen, 'tagbahn_types.js'));
  * A pending call of the stock library never settles when the connection closes, and has no time-out of its own:
  * call() gives it both.
  *
- * @param {{host?: string, port?: number, framed?: boolean, compact?: boolean, timeoutMillis?: number}} options
+ * @param {{host?: string, port?: number, framed?: boolean, compact?: boolean, timeoutMillis?: number, tls?: object}} options
+ *   tls: encrypts, with these options of tls.connect(): {} believes what Node.js does, { ca } an authority of your own
  */
 function connect(options = {}) {
-  const { host = '127.0.0.1', port = 21300, framed = true, compact = false, timeoutMillis = 5000 } = options;
-  const connection = thrift.createConnection(host, port, {
+  const { host = '127.0.0.1', port = 21300, framed = true, compact = false, timeoutMillis = 5000, tls } = options;
+  const connection = (tls ? thrift.createSSLConnection : thrift.createConnection)(host, port, {
+    ...tls,
     transport: framed ? thrift.TFramedTransport : thrift.TBufferedTransport,
     protocol: compact ? thrift.TCompactProtocol : thrift.TBinaryProtocol,
     connect_timeout: timeoutMillis,

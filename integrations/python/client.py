@@ -55,13 +55,14 @@ def jittered(seconds):
 class RegistryClient:
     """`with RegistryClient(["127.0.0.1:21300"], caller="shop") as registry: registry.discover("books")`.
 
-    caller and token go into the context of every call.
+    caller and token go into the context of every call; tls encrypts, as for Connection.
     """
 
-    def __init__(self, nodes=("127.0.0.1:21300",), caller=None, token=None, timeout_seconds=5.0):
+    def __init__(self, nodes=("127.0.0.1:21300",), caller=None, token=None, timeout_seconds=5.0, tls=None):
         self.nodes = list(nodes)
         self.caller = caller
         self.token = token
+        self.tls = tls
         self.timeout_seconds = timeout_seconds
         self._place = random.randrange(len(self.nodes))
         self._lock = threading.Lock()
@@ -138,7 +139,7 @@ class RegistryClient:
             if idle:
                 return idle.pop()
         host, port = node.rsplit(":", 1)
-        connection = Connection(host.strip("[]"), int(port), timeout_millis=int(self.timeout_seconds * 1000))
+        connection = Connection(host.strip("[]"), int(port), timeout_millis=int(self.timeout_seconds * 1000), tls=self.tls)
         connection.open()
         return connection
 
@@ -156,6 +157,15 @@ class RegistryClient:
             "advertise",
             lambda context: types.RegisterQuery(instance=instance, serviceTags=tags, context=critical(context), **more),
         )
+
+    def heartbeat(self, leases):
+        """Renews leases, each a types.LeaseRef; answers which are unknown and which superseded."""
+        return self.call("heartbeat", lambda context: types.HeartbeatQuery(leases=leases, context=critical(context)))
+
+    def deregister(self, instance_id, generation=0):
+        """Takes an instance out; without a generation, whichever is there."""
+        lease = types.LeaseRef(instanceId=instance_id, generation=generation)
+        return self.call("deregister", lambda context: types.DeregisterQuery(lease=lease, context=critical(context)))
 
     def discover(self, service_name):
         return self.call("discover", lambda context: types.DiscoveryQuery(serviceName=service_name, context=context))
@@ -324,9 +334,6 @@ class KeptLease:
         )
         self._on_event("registered")
 
-    def _ref(self):
-        return types.LeaseRef(instanceId=self.grant.instanceId, generation=self.generation)
-
     def _run(self):
         failures = 0
         while not self._stopped.is_set():
@@ -346,10 +353,7 @@ class KeptLease:
                 self._on_event("failed")
 
     def _beat(self, every):
-        answer = self._client.call(
-            "heartbeat",
-            lambda context: types.HeartbeatQuery(leases=[self._ref()], context=critical(context)),
-        )
+        answer = self._client.heartbeat([types.LeaseRef(instanceId=self.grant.instanceId, generation=self.generation)])
         if answer.superseded:
             self._on_event("superseded")
             self._stopped.set()  # another process has taken its place, and is not fought
@@ -366,9 +370,7 @@ class KeptLease:
         self._client._leases.discard(self)
         self._thread.join()
         if not ended:
-            self._client.call(
-                "deregister", lambda context: types.DeregisterQuery(lease=self._ref(), context=critical(context))
-            )
+            self._client.deregister(self.grant.instanceId, self.generation)
 
 
 def critical(context):

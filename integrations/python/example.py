@@ -8,6 +8,7 @@ and by what it means, watches it come and go, and leaves.
 """
 
 import os
+import ssl
 import threading
 import time
 
@@ -18,6 +19,7 @@ BOOK = "http://example.org/obras#Livro"
 WORK = "http://example.org/obras#Obra"
 HORROR_BOOK = f"<{BOOK}> <http://example.org/obras#temUmGenero> <http://example.org/obras#Terror>"
 ONTOLOGY = f"<{BOOK}> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <{WORK}> ."
+AUTHORITY = os.environ.get("TAGBAHN_TLS_CA")
 
 
 def addresses(peers):
@@ -26,6 +28,7 @@ def addresses(peers):
 
 with RegistryClient(
     os.environ.get("TAGBAHN_REGISTRY", "127.0.0.1:21300").split(","),
+    tls=ssl.create_default_context(cafile=AUTHORITY) if AUTHORITY else None,
     caller="python-example",
     token=os.environ.get("TAGBAHN_TOKEN"),
 ) as registry:

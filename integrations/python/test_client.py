@@ -41,8 +41,7 @@ class ClientTest(unittest.TestCase):
             until(lambda: found(client, name))  # its first lease has lapsed
 
             before = events.count("registered")  # a machine that is busy may have lost it before
-            gone = types.LeaseRef(instanceId=lease.grant.instanceId, generation=0)
-            client.call("deregister", lambda context: types.DeregisterQuery(lease=gone, context=context))
+            client.deregister(lease.grant.instanceId)
             until(lambda: events.count("registered") > before)
             self.assertIn("lost", events)
             lease.close()

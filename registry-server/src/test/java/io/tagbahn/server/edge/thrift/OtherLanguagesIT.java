@@ -13,8 +13,10 @@ import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TokenInbox;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireErrors;
 import java.io.IOException;
@@ -24,7 +26,10 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +60,7 @@ class OtherLanguagesIT {
     @TempDir
     Path folder;
 
+    private final Map<String, String> access = new HashMap<>();
     private Node node;
     private RpcLoops loops;
     private RpcServer nodeInTrouble;
@@ -82,18 +88,16 @@ class OtherLanguagesIT {
     }
 
     @Test
-    void nodeJsCallsTheRegistryInEveryForm() {
+    void nodeJsCallsTheRegistryInEveryForm() throws IOException {
         Path client = copyOf("node");
         requireOrSkip(succeeds(client, "npm", "--version") && succeeds(client, "node", "--version"), "Node.js");
         run(client, "npm", "ci", "--no-audit", "--no-fund");
         assertThat(run(client, "node", "--test")).contains("# pass 21").contains("# fail 0");
-        assertThat(run(client, "node", "example.js"))
-                .contains("watched: 0 instances")
-                .contains("deregistered");
+        assertExample(client, "node", "example.js");
     }
 
     @Test
-    void pythonCallsTheRegistryInEveryForm() {
+    void pythonCallsTheRegistryInEveryForm() throws IOException {
         Path client = copyOf("python");
         Optional<String> python = Stream.of("python3", "/usr/bin/python3")
                 .filter(command -> succeeds(client, command, "-c", "import thrift"))
@@ -102,9 +106,46 @@ class OtherLanguagesIT {
         assertThat(run(client, python.orElseThrow(), "-m", "unittest", "-v"))
                 .contains("Ran 10 tests")
                 .contains("OK");
-        assertThat(run(client, python.orElseThrow(), "example.py"))
-                .contains("watched: 0 instances")
-                .contains("deregistered");
+        assertExample(client, python.orElseThrow(), "example.py");
+    }
+
+    /** At an open node; then at one that wants TLS and a token, which it believes by the right authority alone. */
+    private void assertExample(Path client, String... command) throws IOException {
+        assertThat(run(client, command)).contains("watched: 0 instances", "deregistered");
+
+        requireOrSkip(succeeds(client, "openssl", "version"), "OpenSSL");
+        Path certificate = certificate(client, "node");
+        Path data = folder.resolve("guarded");
+        Token.Made token = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(data).put(token.token());
+        node.close();
+        node = Node.start(NodeConfig.parse(Map.of(
+                "node.listen",
+                "127.0.0.1:0",
+                "node.data-dir",
+                data.toString(),
+                "access.mode",
+                "tokens",
+                "tls.cert",
+                certificate.toString(),
+                "tls.key",
+                certificate + ".key")));
+        access.put("TAGBAHN_TOKEN", token.text().reveal());
+        access.put("TAGBAHN_TLS_CA", certificate.toString());
+        assertThat(run(client, command)).contains("watched: 0 instances", "deregistered");
+
+        access.put("TAGBAHN_TLS_CA", certificate(client, "another").toString());
+        assertThat(succeeds(client, command))
+                .as("believes a node that another authority vouches for")
+                .isFalse();
+    }
+
+    /** One for the loopback that vouches for itself; its key lies beside it. */
+    private Path certificate(Path directory, String name) {
+        String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=%1$s"
+                + " -addext subjectAltName=IP:127.0.0.1 -out %1$s.pem -keyout %1$s.pem.key";
+        run(directory, command.formatted(name).split(" "));
+        return directory.resolve(name + ".pem");
     }
 
     private static RpcService errorsByName() {
@@ -174,6 +215,7 @@ class OtherLanguagesIT {
                         GENERATED.resolve(directory.getFileName().toString()).toString());
         // A module that the generated code asks for is found beside the client.
         builder.environment().put("NODE_PATH", directory.resolve("node_modules").toString());
+        builder.environment().putAll(access);
         Process process = builder.start();
         try {
             if (!process.waitFor(120, TimeUnit.SECONDS)) {
