@@ -18,6 +18,7 @@ public final class LoopTimes {
     private final LongSupplier nanoTicker;
     private long round;
     private long idleNanos;
+    private long sleptNanos;
     private long roundNanos;
     private long polledNanos;
     private long polledBeforeNanos;
@@ -50,12 +51,19 @@ public final class LoopTimes {
         return round;
     }
 
-    void roundBegins() {
+    /** How long the loop slept in the round that ended last. */
+    long sleptNanos() {
+        return sleptNanos;
+    }
+
+    /** @return when that is */
+    long roundBegins() {
         round++;
         polling = true;
         roundNanos = nanoTicker.getAsLong();
         polledBeforeNanos = polledNanos;
         working = false;
+        return roundNanos;
     }
 
     /**
@@ -69,7 +77,7 @@ public final class LoopTimes {
     /** @param activeNanos of this round, for which bytes were read and calls served */
     void roundEnded(long activeNanos) {
         long nowNanos = nanoTicker.getAsLong();
-        long sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
+        sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
         polledNanos = roundNanos + sleptNanos;
         idleNanos += sleptNanos;
         polling = false;

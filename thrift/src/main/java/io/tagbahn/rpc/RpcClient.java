@@ -39,6 +39,7 @@ public final class RpcClient implements AutoCloseable {
     private final RpcClientConfig config;
     private final Optional<RpcTls> tls;
     private final LongSupplier nanoTicker;
+    private final PollPause pause;
     private final RandomGenerator random;
     private final ClientConnection[] connections;
     private final AtomicInteger turn = new AtomicInteger();
@@ -57,6 +58,7 @@ public final class RpcClient implements AutoCloseable {
         this.config = config;
         this.random = random;
         nanoTicker = loops.nanoTicker();
+        pause = loops.pause();
         connections = new ClientConnection[config.connections()];
         for (int i = 0; i < connections.length; i++) {
             connections[i] = new ClientConnection(this, loops.nextDeadlines(), loops.hostLookup());
@@ -136,8 +138,10 @@ public final class RpcClient implements AutoCloseable {
         }
         int index = connections.length == 1 ? 0 : Math.floorMod(turn.getAndIncrement(), connections.length);
         ClientConnection connection = connections[index];
+        long nowNanos = nanoTicker.getAsLong();
+        pause.called(method, nowNanos);
         PendingCall<R> call = new PendingCall<>(
-                method, arguments, newResult, nanoTicker.getAsLong() + deadline.toNanos(), connection.expiry, ended);
+                method, arguments, newResult, nowNanos + deadline.toNanos(), connection.expiry, ended);
         connection.submit(call);
         return call;
     }

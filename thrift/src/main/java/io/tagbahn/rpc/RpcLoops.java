@@ -45,14 +45,16 @@ public final class RpcLoops implements AutoCloseable {
     private final Map<ThreadAwareExecutor, LoopTimes> times = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor lookupThreads;
     private final HostLookup hostLookup;
+    private final PollPause pause;
 
-    private RpcLoops(String name, int threads, LongSupplier nanoTicker) {
+    private RpcLoops(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
+        this.pause = pause;
         this.nanoTicker = nanoTicker;
         IoHandlerFactory nio = NioIoHandler.newFactory();
         this.group = new Group(threads, new DefaultThreadFactory(name, true), loop -> {
             LoopTimes timesOfLoop = new LoopTimes(nanoTicker);
             times.put(loop, timesOfLoop);
-            return new TimedIo(nio.newHandler(loop), timesOfLoop);
+            return new TimedIo(nio.newHandler(loop), timesOfLoop, pause);
         });
         this.lookupThreads = new ThreadPoolExecutor(
                 LOOKUP_THREADS_MAX,
@@ -73,8 +75,13 @@ public final class RpcLoops implements AutoCloseable {
      * @param nanoTicker monotonic nanoseconds, {@code System::nanoTime}
      */
     public static RpcLoops start(String name, int threads, LongSupplier nanoTicker) {
+        return start(name, threads, nanoTicker, PollPause.none());
+    }
+
+    /** Starts loops that pause at times. */
+    public static RpcLoops start(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
         RpcLimits.check("threads", threads, 1, 1024);
-        return new RpcLoops(name, threads, nanoTicker);
+        return new RpcLoops(name, threads, nanoTicker, pause);
     }
 
     /** The loops themselves, for servers of other protocols. */
@@ -90,6 +97,10 @@ public final class RpcLoops implements AutoCloseable {
     /** What a loop of these does with its time. */
     public LoopTimes times(EventLoop loop) {
         return Objects.requireNonNull(times.get(loop));
+    }
+
+    PollPause pause() {
+        return pause;
     }
 
     HostLookup hostLookup() {

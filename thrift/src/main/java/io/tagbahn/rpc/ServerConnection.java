@@ -212,6 +212,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         begunNanos = refusing ? begunNanos : shared.nanoTicker.getAsLong();
         call.begunNanos = begunNanos;
         shared.counters.calls.increment();
+        shared.loops.pause().called(call.method, begunNanos);
         refusing = isRefused(call);
         if (refusing) {
             protocol.done();
@@ -221,7 +222,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (method == null) {
             shared.counters.unknownMethods.increment();
             finish(call, new TApplicationException(TApplicationException.UNKNOWN_METHOD, "no method " + call.method));
-
         } else {
             invoke(method, call, protocol);
         }

@@ -246,6 +246,11 @@ public final class Coordinator {
                         .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
     }
 
+    /** Whether heartbeats come so densely that they wait for each other. */
+    public boolean gathersHeartbeats() {
+        return renewals.areWaiting();
+    }
+
     /** Lets nothing wait for the timer any more. */
     void close() {
         renewals.close();

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,24 +24,29 @@ import org.jspecify.annotations.Nullable;
 final class Renewals {
 
     /** How long a heartbeat waits for others at most. */
-    static final Duration WAIT = Duration.ofMillis(25);
+    static final Duration WAIT = Duration.ofMillis(50);
     /** Heartbeats within one {@link #WAIT} that count as dense. */
-    static final int DENSE = 12;
-    /** Leases that go together; with the longest ids they fit into the shortest message that can be set. */
-    static final int LEASES_MAX = 100;
+    static final int DENSE = 24;
+    /** Of leases that go together: they fit into the shortest message that can be set. */
+    static final int BYTES_MAX = 56_000;
+    /** Of a call that waits: a longer one is worth messages of its own. */
+    static final int LEASES_MAX = 50;
     /** How long nothing is gathered after a wait in vain. */
-    static final Duration REST = Duration.ofSeconds(1);
+    static final Duration REST = Duration.ofSeconds(2);
 
     private static final long WAIT_NANOS = WAIT.toNanos();
     /** A call that has less time left doesn't wait, nor does it cut the time of others short. */
-    private static final long LEFT_NANOS_MIN = 20 * WAIT_NANOS;
+    private static final long LEFT_NANOS_MIN = 10 * WAIT_NANOS;
+
+    /** What a lease takes in a message besides its id, and more: a thousand leases at most make a brief write. */
+    private static final int LEASE_BYTES = 56;
 
     private final Homes homes;
     private final Timer timer;
     private final LongSupplier ticker;
 
-    // Guarded by this.
-    private @Nullable Batch open;
+    // Guarded by this; whether a batch is open, anybody may see.
+    private volatile @Nullable Batch open;
     private boolean gathering;
     private boolean closed;
     private long countedFromNanos;
@@ -56,6 +62,7 @@ final class Renewals {
         private final List<LeaseRef> leases = new ArrayList<>();
         private final CompletableFuture<HeartbeatVotes> votes = new CompletableFuture<>();
         private Timer.Scheduled end = () -> {};
+        private int bytes;
         private long deadlineNanos;
         private long firstNanos;
         private long lastNanos;
@@ -73,9 +80,13 @@ final class Renewals {
         long nowNanos = ticker.getAsLong();
         // A call that is traced has messages of its own, so that its trace shows them.
         boolean mayWait =
-                leases.size() <= LEASES_MAX / 2 && deadlineNanos - nowNanos >= LEFT_NANOS_MIN && Span.current() == null;
+                leases.size() <= LEASES_MAX && deadlineNanos - nowNanos >= LEFT_NANOS_MIN && Span.current() == null;
         if (!mayWait || !isGathering(nowNanos)) {
             return homes.renew(leases, deadlineNanos);
+        }
+        int bytes = 0;
+        for (LeaseRef lease : leases) {
+            bytes += LEASE_BYTES + Utf8.length(lease.instanceId().value());
         }
         Batch full = null;
         Batch joined;
@@ -84,11 +95,12 @@ final class Renewals {
                 return CompletableFuture.failedFuture(new NotReady("the node is stopping", Optional.empty()));
             }
             joined = open;
-            if (joined == null || joined.leases.size() + leases.size() > LEASES_MAX) {
+            if (joined == null || joined.bytes + bytes > BYTES_MAX) {
                 full = joined;
                 joined = begin(nowNanos, deadlineNanos);
             }
             joined.leases.addAll(leases);
+            joined.bytes += bytes;
             joined.lastNanos = nowNanos;
             joined.deadlineNanos += Math.min(0, deadlineNanos - joined.deadlineNanos);
         }
@@ -97,6 +109,11 @@ final class Renewals {
             send(full);
         }
         return joined.votes;
+    }
+
+    /** Whether heartbeats wait for others at this moment. */
+    boolean areWaiting() {
+        return open != null;
     }
 
     private synchronized boolean isGathering(long nowNanos) {

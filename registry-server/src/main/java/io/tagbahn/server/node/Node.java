@@ -16,6 +16,7 @@ import io.tagbahn.server.cluster.Membership;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.FrontDoor;
 import io.tagbahn.server.edge.TracedCalls;
+import io.tagbahn.server.edge.Traffic;
 import io.tagbahn.server.edge.WebResource;
 import io.tagbahn.server.edge.dns.DnsServer;
 import io.tagbahn.server.edge.dns.DnsTerms;
@@ -154,12 +155,9 @@ public final class Node implements AutoCloseable {
                     sources.ticker(),
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(terms -> opened.add(new Tracing(terms, id, version())));
-            RpcLoops loops = opened.add(RpcLoops.start(
-                    "rpc", config.rpc().loops(Runtime.getRuntime().availableProcessors()), sources.ticker()));
+            RpcLoops loops = opened.add(config.rpc().startLoops(sources.ticker(), joined::gathersHeartbeats));
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(replica, meaning, meters));
-            MetricsResource figures =
-                    opened.add(new MetricsResource(metrics.metrics(), service::checkReads, metrics::refresh));
             ThriftGate gate = new ThriftGate(door);
             Services services = services(config, sources);
             ConnectionShares connections = connections(config);
@@ -177,7 +175,7 @@ public final class Node implements AutoCloseable {
                     config,
                     connections.http(),
                     services,
-                    webResources(figures, config, services, sources),
+                    webResources(new Traffic(ThriftMeter.lookups(meters), sources.ticker()), config, services, sources),
                     door,
                     meters,
                     access.tls(),
@@ -225,12 +223,13 @@ public final class Node implements AutoCloseable {
     }
 
     /** What the HTTP port serves besides the registry: a line for each. */
-    private List<WebResource> webResources(
-            MetricsResource figures, NodeConfig config, Services services, Sources sources) {
+    private List<WebResource> webResources(Traffic lookups, NodeConfig config, Services services, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        resources.add(figures);
+        resources.add(opened.add(new MetricsResource(
+                metrics.metrics(), service::checkReads, metrics::refresh, lookups::isDense, sources.ticker())));
         resources.add(new VocabularyResource());
-        config.sparql().ifPresent(terms -> resources.add(opened.add(services.sparql(terms, sources))));
+        config.sparql()
+                .ifPresent(terms -> resources.add(opened.add(services.sparql(terms, lookups::isDense, sources))));
         return resources;
     }
 

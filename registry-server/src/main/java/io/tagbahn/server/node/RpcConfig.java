@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.rpc.PollPause;
 import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.rpc.RpcLoops;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * How a node speaks Thrift.
  *
  * @param threads event loops; 0 takes one for each processor, {@value #LOOPS_MAX} at most
+ * @param heartbeatPause of the loops before they poll, while nothing comes but dense heartbeats
  */
-public record RpcConfig(int threads, RpcLimits limits) {
+public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) {
+
+    /** Heartbeats, as clients send them and as nodes pass them on; and what nodes ask each other all the time by themselves. */
+    private static final Set<String> PATIENT =
+            Set.of("heartbeat", "renew", "leases", "tokens", "ontologies", "draw", "exchange");
 
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -81,13 +91,30 @@ public record RpcConfig(int threads, RpcLimits limits) {
                     "10m",
                     Duration.ofMillis(10),
                     DAY,
-                    "How long a connection with no call in" + " flight is kept."));
+                    "How long a connection with no call in" + " flight is kept."),
+            Setting.duration(
+                    "rpc.heartbeat-pause",
+                    "5ms",
+                    Duration.ZERO,
+                    Duration.ofMillis(20),
+                    "How long sockets are left unread, to read many calls at once, while a node of a cluster gets"
+                            + " more than 500 heartbeats a second and has had no other call for 50 ms. The first other call"
+                            + " may wait as long; 0: never."));
 
     private static final int LOOPS_MAX = 16;
 
     /** Event loops on a machine of this size. */
     int loops(int processors) {
         return threads == 0 ? Math.min(LOOPS_MAX, processors) : threads;
+    }
+
+    /** @param gathersHeartbeats whether heartbeats wait for each other at present, and so are in no hurry */
+    RpcLoops startLoops(LongSupplier ticker, BooleanSupplier gathersHeartbeats) {
+        return RpcLoops.start(
+                "rpc",
+                loops(Runtime.getRuntime().availableProcessors()),
+                ticker,
+                new PollPause(heartbeatPause, PATIENT, gathersHeartbeats, ticker.getAsLong()));
     }
 
     static RpcConfig of(Settings settings) {
@@ -105,6 +132,7 @@ public record RpcConfig(int threads, RpcLimits limits) {
                         settings.count("rpc.outbound-bytes"),
                         settings.duration("rpc.first-frame-timeout"),
                         settings.duration("rpc.stalled-frame-timeout"),
-                        settings.duration("rpc.idle-timeout")));
+                        settings.duration("rpc.idle-timeout")),
+                settings.duration("rpc.heartbeat-pause"));
     }
 }

@@ -57,7 +57,14 @@ final class SparqlConfig {
                     1,
                     100,
                     "The share of time that a thread works on a query; for the rest of it, it leaves the processor to"
-                            + " others."));
+                            + " others."),
+            Setting.count(
+                    "sparql.busy-duty-percent",
+                    3,
+                    1,
+                    100,
+                    "The same, where it is less, for a query that has worked for 50 ms while the node answers 100 lookups"
+                            + " a second or more."));
 
     private SparqlConfig() {}
 
@@ -74,7 +81,8 @@ final class SparqlConfig {
                 settings.duration("sparql.copy-age"),
                 settings.number("sparql.copy-bytes"),
                 settings.count("sparql.ontology-triples"),
-                settings.count("sparql.duty-percent"));
+                settings.count("sparql.duty-percent"),
+                settings.count("sparql.busy-duty-percent"));
         return settings.isTrue("sparql.enabled") ? Optional.of(terms) : Optional.empty();
     }
 }

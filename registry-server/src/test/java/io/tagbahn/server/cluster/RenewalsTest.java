@@ -71,13 +71,36 @@ class RenewalsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2_000, 20_000})
+    @ValueSource(ints = {2_000, 40_000})
     void denseHeartbeatsShareMessagesAndEachGetsItsOwnAnswer(int count) {
         beatForASecond(count, SECOND);
 
         assertThat(waits).hasSize(count).allMatch(wait -> wait.compareTo(Renewals.WAIT) <= 0);
-        assertThat(messages).hasSizeLessThan(count / 30).allMatch(leases -> leases.size() <= Renewals.LEASES_MAX);
+        assertThat(messages).hasSizeLessThan(count / 30).allMatch(leases -> leases.size() <= 1_000);
         assertThat(messages.stream().mapToInt(List::size).sum()).isEqualTo(count);
+    }
+
+    @Test
+    void heartbeatsAreSaidToWaitOnlyWhileTheyDo() {
+        List<Boolean> said = new ArrayList<>();
+        for (long millis : new long[] {1, 530, 1_500}) {
+            time.after(Duration.ofMillis(millis), () -> said.add(renewals.areWaiting()));
+        }
+        beatForASecond(2_000, SECOND);
+
+        assertThat(said).containsExactly(false, true, false);
+    }
+
+    @Test
+    void leasesWithTheLongestIdsFitIntoTheShortestMessage() {
+        for (int i = 0; i < 1_000; i++) {
+            InstanceId id = new InstanceId(("%0" + InstanceId.BYTES_MAX + "d").formatted(i));
+            renewals.renew(List.of(new LeaseRef(id, 2)), time.nowNanos() + SECOND.toNanos());
+        }
+        time.run(SECOND);
+
+        assertThat(messages.stream().mapToInt(List::size).max().orElseThrow())
+                .isBetween(50, Renewals.BYTES_MAX / InstanceId.BYTES_MAX);
     }
 
     @Test

@@ -56,7 +56,7 @@ class NodeConfigTest {
                 .isEqualTo(new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
-        assertThat(config.rpc()).isEqualTo(new RpcConfig(0, RpcLimits.defaults()));
+        assertThat(config.rpc()).isEqualTo(new RpcConfig(0, RpcLimits.defaults(), Duration.ofMillis(5)));
         assertThat(config.rpc().loops(4)).isEqualTo(4);
         assertThat(config.rpc().loops(64)).isEqualTo(16);
     }
@@ -130,7 +130,8 @@ class NodeConfigTest {
                         Map.entry("rpc.outbound-bytes", "64kB"),
                         Map.entry("rpc.first-frame-timeout", "1s"),
                         Map.entry("rpc.stalled-frame-timeout", "2s"),
-                        Map.entry("rpc.idle-timeout", "3s")))
+                        Map.entry("rpc.idle-timeout", "3s"),
+                        Map.entry("rpc.heartbeat-pause", "4ms")))
                 .rpc();
 
         assertThat(rpc)
@@ -148,7 +149,8 @@ class NodeConfigTest {
                                 64_000,
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(2),
-                                Duration.ofSeconds(3))));
+                                Duration.ofSeconds(3)),
+                        Duration.ofMillis(4)));
     }
 
     static Stream<Setting> numericSettings() {

@@ -17,6 +17,8 @@ import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.tagbahn.server.edge.CallMeters;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -110,10 +112,10 @@ public final class Metrics implements AutoCloseable {
         registry.getPrometheusRegistry().register(new CallSeries(meters));
     }
 
-    /** All series in a format that Prometheus reads. */
-    String text(String contentType) {
+    /** Writes all series in a format that Prometheus reads. */
+    void write(String contentType, OutputStream out) throws IOException {
         process();
-        return registry.scrape(contentType);
+        registry.scrape(out, contentType);
     }
 
     /** All series of the registry itself as a table for people, in Markdown. */

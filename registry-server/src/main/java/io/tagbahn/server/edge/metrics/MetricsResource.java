@@ -5,9 +5,13 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.edge.Pace;
 import io.tagbahn.server.edge.WebRequest;
 import io.tagbahn.server.edge.WebResource;
 import io.tagbahn.server.edge.WebResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Locale;
@@ -19,7 +23,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -42,9 +48,14 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     private static final int IDLE_SECONDS = 60;
 
+    /** The share of its time that the writer works beside many lookups. */
+    private static final int BUSY_DUTY_PERCENT = 25;
+
     private final Metrics metrics;
     private final Consumer<CallContext> entry;
     private final Supplier<CompletionStage<?>> refresh;
+    private final BooleanSupplier isBusy;
+    private final LongSupplier ticker;
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), MetricsResource::thread);
 
@@ -53,11 +64,19 @@ public final class MetricsResource implements WebResource, AutoCloseable {
      *
      * @param entry throws where a caller may not read them
      * @param refresh brings up to date what takes other threads to know; done before each answer
+     * @param isBusy whether the node answers many lookups at present
      */
-    public MetricsResource(Metrics metrics, Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
+    public MetricsResource(
+            Metrics metrics,
+            Consumer<CallContext> entry,
+            Supplier<CompletionStage<?>> refresh,
+            BooleanSupplier isBusy,
+            LongSupplier ticker) {
         this.metrics = metrics;
         this.entry = entry;
         this.refresh = refresh;
+        this.isBusy = isBusy;
+        this.ticker = ticker;
         writer.allowCoreThreadTimeOut(true);
     }
 
@@ -99,11 +118,30 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     private CompletionStage<WebResponse> written(String type) {
         try {
-            return CompletableFuture.supplyAsync(() -> WebResponse.ok(type, metrics.text(type)), writer);
+            return CompletableFuture.supplyAsync(() -> new WebResponse(200, type, text(type), Map.of()), writer);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new Overloaded(
                     "too many wait for the metrics", Signal.RETRY_AFTER, Optional.of(Duration.ofSeconds(1))));
         }
+    }
+
+    private ByteBuffer text(String type) {
+        Pace pace = new Pace(ticker);
+        // Others wait behind a writer that rests.
+        int dutyPercent = isBusy.getAsBoolean() && writer.getQueue().isEmpty() ? BUSY_DUTY_PERCENT : 100;
+        ByteArrayOutputStream text = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                pace.keep(dutyPercent);
+                super.write(bytes, from, length);
+            }
+        };
+        try {
+            metrics.write(type, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(text.toByteArray());
     }
 
     /** Whether a list of types, as in RFC 9110 (12.5.1), names OpenMetrics and doesn't rule it out. */

@@ -5,9 +5,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.edge.Pace;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.jena.query.QueryCancelledException;
 import org.jspecify.annotations.Nullable;
@@ -28,28 +29,32 @@ final class Budget {
 
     private static final int STEPS_PER_LOOK = 64;
 
-    /** Between two rests. Linux lets even a thread of low priority use up its slice, and a lookup waits for that. */
-    private static final long WORK_NANOS = 100_000;
-
-    private static final long REST_NANOS_MAX = 10_000_000;
+    /** Work from which on a query counts as heavy. */
+    private static final Duration HEAVY = Duration.ofMillis(50);
 
     private final SparqlTerms terms;
     private final LongSupplier ticker;
     private final Duration time;
     private final long endNanos;
-    private long turnNanos;
+    private final Pace pace;
+    private final BooleanSupplier isBusy;
+    private boolean gaveWay;
     private int steps;
     private long held;
     private long chars;
     private @Nullable RegistryException failure;
 
-    /** @param time that the query may take from now on */
-    Budget(SparqlTerms terms, LongSupplier ticker, Duration time) {
+    /**
+     * @param isBusy whether the node answers many lookups at present
+     * @param time that the query may take from now on
+     */
+    Budget(SparqlTerms terms, BooleanSupplier isBusy, LongSupplier ticker, Duration time) {
+        this.isBusy = isBusy;
         this.terms = terms;
         this.ticker = ticker;
         this.time = time;
-        this.turnNanos = ticker.getAsLong();
-        this.endNanos = turnNanos + time.toNanos();
+        this.pace = new Pace(ticker);
+        this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
     /** What ended the query, if anything did. */
@@ -74,20 +79,21 @@ final class Budget {
 
     /** To be called before what may take as long as thousands of steps. */
     void look() {
-        long now = ticker.getAsLong();
-        if (endNanos - now <= 0) {
+        if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
                     "the query took longer than " + time.toMillis()
-                            + " ms: ask for less at a time, or begin with what narrows it most",
+                            + " ms: ask for less at a time, or begin with what narrows it most"
+                            + (gaveWay
+                                    ? "; it gave way to lookups (sparql.busy-duty-percent): a quieter node has more time"
+                                    : ""),
                     Signal.STOP,
                     Optional.empty()));
         }
-        long worked = now - turnNanos;
-        if (worked >= WORK_NANOS && terms.dutyPercent() < 100) {
-            // Lookups are waited for by somebody; a query may take a little longer.
-            LockSupport.parkNanos(Math.min(REST_NANOS_MAX, worked * (100 - terms.dutyPercent()) / terms.dutyPercent()));
-            turnNanos = ticker.getAsLong();
-        }
+        boolean givesWay = terms.busyDutyPercent() < terms.dutyPercent()
+                && pace.workedNanos() >= HEAVY.toNanos()
+                && isBusy.getAsBoolean();
+        gaveWay |= givesWay;
+        pace.keep(givesWay ? terms.busyDutyPercent() : terms.dutyPercent());
     }
 
     /** To be called for every row that is kept in memory. */

@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param copyBytes memory for that copy, about
  * @param ontologyTriples of all ontologies that are kept to be queried
  * @param dutyPercent the share of time that a thread works on a query; the rest it leaves to others
+ * @param busyDutyPercent the same for a heavy query while the node answers many lookups, where that is less
  */
 public record SparqlTerms(
         Duration time,
@@ -29,7 +30,8 @@ public record SparqlTerms(
         Duration copyAge,
         long copyBytes,
         int ontologyTriples,
-        int dutyPercent) {
+        int dutyPercent,
+        int busyDutyPercent) {
 
     public SparqlTerms {
         atLeast(1, "time", time.toMillis());
@@ -43,6 +45,7 @@ public record SparqlTerms(
         atLeast(1, "copyBytes", copyBytes);
         atLeast(0, "ontologyTriples", ontologyTriples);
         atLeast(1, "dutyPercent", dutyPercent);
+        atLeast(1, "busyDutyPercent", busyDutyPercent);
     }
 
     public static SparqlTerms defaults() {
@@ -57,7 +60,8 @@ public record SparqlTerms(
                 Duration.ofSeconds(2),
                 256L * 1024 * 1024,
                 500_000,
-                25);
+                25,
+                3);
     }
 
     private static void atLeast(long least, String name, long value) {

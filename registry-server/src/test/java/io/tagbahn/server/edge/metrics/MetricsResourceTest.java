@@ -19,6 +19,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class MetricsResourceTest {
@@ -27,6 +29,10 @@ class MetricsResourceTest {
             new WebRequest("GET", "/metrics", Map.of(), Map.of(), ByteBuffer.allocate(0), CallContext.NONE);
 
     private final Metrics metrics = new Metrics();
+
+    private MetricsResource resource(Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
+        return new MetricsResource(metrics, entry, refresh, () -> true, System::nanoTime);
+    }
 
     private static String text(CompletionStage<WebResponse> answer) throws Exception {
         WebResponse response = answer.toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -37,7 +43,7 @@ class MetricsResourceTest {
     @Test
     void answersThoughOthersNeverTellTheirNumbers() throws Exception {
         metrics.gauge("tagbahn_tests", "Something.", () -> 7);
-        try (MetricsResource stuck = new MetricsResource(metrics, context -> {}, CompletableFuture::new)) {
+        try (MetricsResource stuck = resource(context -> {}, CompletableFuture::new)) {
             assertThat(stuck.mayBeRefused()).isFalse();
             assertThat(text(stuck.answer(REQUEST))).contains("tagbahn_tests 7.0");
         }
@@ -45,8 +51,8 @@ class MetricsResourceTest {
 
     @Test
     void answersThoughOthersFail() throws Exception {
-        try (MetricsResource failing = new MetricsResource(
-                metrics, context -> {}, () -> CompletableFuture.failedFuture(new IllegalStateException("gone")))) {
+        try (MetricsResource failing =
+                resource(context -> {}, () -> CompletableFuture.failedFuture(new IllegalStateException("gone")))) {
             assertThat(text(failing.answer(REQUEST))).contains("jvm_memory_used_bytes");
         }
     }
@@ -62,8 +68,7 @@ class MetricsResourceTest {
                 return -1;
             }
         });
-        try (MetricsResource slow =
-                new MetricsResource(metrics, context -> {}, () -> CompletableFuture.completedFuture(true))) {
+        try (MetricsResource slow = resource(context -> {}, () -> CompletableFuture.completedFuture(true))) {
             List<CompletableFuture<WebResponse>> answers = new ArrayList<>();
             for (int i = 0; i < 17; i++) { // one that is written, and those that may wait
                 answers.add(slow.answer(REQUEST).toCompletableFuture());
@@ -80,8 +85,7 @@ class MetricsResourceTest {
 
     @Test
     void showsNothingToThoseWhoMayNotRead() {
-        try (MetricsResource closed = new MetricsResource(
-                metrics,
+        try (MetricsResource closed = resource(
                 context -> {
                     throw new Unauthorized("not you");
                 },
