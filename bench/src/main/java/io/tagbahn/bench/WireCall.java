@@ -26,7 +26,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.thrift.TBase;
+import org.apache.thrift.TException;
 import org.apache.thrift.TFieldIdEnum;
+import org.apache.thrift.TSerializer;
 
 /**
  * A call as it goes over the wire, ready to be sent: to a node, or with the same bytes to an {@linkplain EchoAnswers
@@ -53,6 +55,15 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
             throw error.get();
         }
         return result;
+    }
+
+    /** How long arguments or a result are in the binary protocol. */
+    public static int bytes(TBase<?, ?> struct) {
+        try {
+            return new TSerializer().serialize(struct).length;
+        } catch (TException e) {
+            throw new IllegalArgumentException("can't be written: " + struct.getClass(), e);
+        }
     }
 
     /** The same registration as a newer one; another call as it is. */

@@ -153,7 +153,10 @@ final class BenchLoadCommand implements Callable<Integer> {
                     plan,
                     new ProcessClusters(data, environment),
                     InstantSource.system().millis(),
-                    environment::say);
+                    now -> {
+                        environment.stop().check();
+                        environment.say(now);
+                    });
         } finally {
             Folders.remove(data);
         }
@@ -164,8 +167,8 @@ final class BenchLoadCommand implements Callable<Integer> {
     private LoadPlan plan() {
         within("--nodes", nodes, 1, 100);
         within("--replicas", replicas, 1, 64);
-        within("--tags-per-call", tagsPerCall, 1, 10_000);
         within("--tags", tags, 1, COUNT_MAX);
+        within("--tags-per-call", tagsPerCall, 1, Math.min(tags, 10_000));
         within("--processes", processes, 1, 64);
         within("--connections", connections, processes, 10_000);
         within("--in-flight", inFlight, 1, 8_192);

@@ -85,7 +85,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     @Option(
             names = "--heartbeats",
             paramLabel = "DURATION",
-            description = "How long heartbeats are counted, five times. Default: 60s.")
+            description = "How long heartbeats are counted, seven times. Default: 60s.")
     private @Nullable Duration beatLength;
 
     @Option(names = "--quick", description = "Fewer and shorter, for the shapes: about two minutes.")
@@ -182,6 +182,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     private static JsonObject beat(BeatRow row) {
         JsonObject document = of(row.setup());
         document.addProperty("leasesPerCall", row.leasesPerCall());
+        document.addProperty("connections", row.connections());
         document.addProperty("callsPerSecond", Figure.rounded(row.callsPerSecond()));
         document.addProperty("cpuPercent", Figure.rounded(row.cpuPercent()));
         document.addProperty("cpuPercentMost", Figure.rounded(row.cpuPercentMost()));

@@ -157,6 +157,7 @@ final class BenchThesisCommand implements Callable<Integer> {
         document.addProperty("p95Millis", Figure.rounded(row.times().p95Millis()));
         document.addProperty("stdevMillis", Figure.rounded(row.times().stdevMillis()));
         document.addProperty("floorMillis", Figure.rounded(row.floorMillis()));
+        document.addProperty("rawMillis", Figure.rounded(row.rawMillis()));
         document.addProperty("repeated", row.repeated());
         document.addProperty("coldMillis", Figure.rounded(row.coldMillis()));
         row.singleToThis(all).ifPresent(ratio -> document.addProperty("singleToThis", Figure.rounded(ratio)));

@@ -3,7 +3,6 @@ package io.tagbahn.cli;
 
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
-import java.util.Optional;
 
 /** How far a long command has come and how long it will take, on standard error: one line that is written over. */
 final class Progress {
@@ -29,9 +28,7 @@ final class Progress {
      * @throws NotReady where the command is to stop
      */
     void at(double share, String now) {
-        if (environment.stop().isRaised()) {
-            throw new NotReady("stopped before the end", Optional.empty());
-        }
+        environment.stop().check();
         if (!overwriting && now.equals(last) && share < 1) {
             return; // a line for each step would bury what is worth reading
         }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import io.tagbahn.model.NotReady;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,13 @@ final class StopSignal {
 
     boolean isRaised() {
         return raised.isDone();
+    }
+
+    /** @throws NotReady where the signal has come, for commands that can't come to their end then */
+    void check() {
+        if (isRaised()) {
+            throw new NotReady("stopped before the end", Optional.empty());
+        }
     }
 
     /** Waits for the signal. */

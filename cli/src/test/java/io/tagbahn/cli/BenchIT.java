@@ -68,6 +68,7 @@ final class BenchIT {
                                 "p95Millis",
                                 "stdevMillis",
                                 "floorMillis",
+                                "rawMillis",
                                 "thesisMillis");
                 assertThat(row.get("medianMillis").getAsDouble()).isPositive();
                 assertThat(row.get("floorMillis").getAsDouble()).isPositive();
@@ -173,7 +174,7 @@ final class BenchIT {
                 assertThat(held.get("listed").getAsInt())
                         .isEqualTo(held.get("expected").getAsInt());
             });
-            assertThat(document.getAsJsonArray("heartbeats")).hasSize(3);
+            assertThat(document.getAsJsonArray("heartbeats")).hasSize(4);
             assertThat(document.getAsJsonArray("estimate")).isNotEmpty();
         }
         for (String file : List.of(

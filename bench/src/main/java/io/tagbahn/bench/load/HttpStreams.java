@@ -74,8 +74,12 @@ import org.HdrHistogram.Histogram;
 public final class HttpStreams implements AutoCloseable {
 
     private static final int HEALTH_PER_SECOND = 20;
-    private static final int WARM_ROUNDS = 3;
+    private static final int WARM_ROUNDS = 4;
     private static final int WARM_PER_SECOND = 15_000;
+
+    /** What comes once a second would be compiled in an hour, all through the measurement: it is warmed up so much faster. */
+    private static final int WARM_TIMES = 15;
+
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
     /** Not measured: the first collections after so many connections were opened copy all of them. */
@@ -103,8 +107,17 @@ public final class HttpStreams implements AutoCloseable {
         }
     }
 
-    /** Lookups at a rate, or else as many as are answered. */
-    private record Load(boolean onEcho, OptionalDouble perSecond) {
+    /**
+     * Lookups at a rate, or else as many as are answered.
+     *
+     * @param othersTimes how many times as often as usual all else is asked for
+     */
+    private record Load(boolean onEcho, OptionalDouble perSecond, int othersTimes) {
+
+        Load(boolean onEcho, OptionalDouble perSecond) {
+            this(onEcho, perSecond, 1);
+        }
+
         @Override
         public String toString() {
             return (perSecond.isEmpty()
@@ -196,7 +209,11 @@ public final class HttpStreams implements AutoCloseable {
         }
         for (int i = 0; i < WARM_ROUNDS; i++) {
             loadWithStreams(
-                    WARM_UP, new Load(false, i == 0 ? OptionalDouble.empty() : OptionalDouble.of(i * WARM_PER_SECOND)));
+                    WARM_UP,
+                    new Load(
+                            false,
+                            i == 0 ? OptionalDouble.empty() : OptionalDouble.of(WARM_PER_SECOND / (double) i),
+                            WARM_TIMES));
         }
         LoopOutcome possible = lookups.run(false, WARM_UP, OptionalDouble.empty());
         out.printf("a closed loop of lookups: %s%n", possible.summary());
@@ -354,11 +371,12 @@ public final class HttpStreams implements AutoCloseable {
 
     private Map<Asked, LoopOutcome> load(Duration length, Load load, boolean scraped) throws Exception {
         Map<Asked, Future<LoopOutcome>> running = new EnumMap<>(Asked.class);
-        running.put(Asked.HEALTH, begin(HEALTH_PER_SECOND, () -> get("/health/live"), length));
+        running.put(Asked.HEALTH, begin(HEALTH_PER_SECOND * load.othersTimes(), () -> get("/health/live"), length));
         if (scraped) {
-            running.put(Asked.METRICS, begin(number("--scrapes", 1), () -> get("/metrics"), length));
+            running.put(
+                    Asked.METRICS, begin(number("--scrapes", 1) * load.othersTimes(), () -> get("/metrics"), length));
         }
-        running.put(Asked.CHANGES, begin(number("--changes", 200), this::register, length));
+        running.put(Asked.CHANGES, begin(number("--changes", 200) * load.othersTimes(), this::register, length));
         Map<Asked, LoopOutcome> outcomes = new EnumMap<>(Asked.class);
         outcomes.put(Asked.LOOKUPS, lookups.run(load.onEcho(), length, load.perSecond()));
         for (Map.Entry<Asked, Future<LoopOutcome>> each : running.entrySet()) {

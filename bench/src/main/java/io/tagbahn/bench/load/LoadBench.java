@@ -97,11 +97,14 @@ public final class LoadBench implements AutoCloseable {
                         loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1))) {
             progress.accept("registering " + catalogue.tags() + " tags");
             catalogue.register(client);
-            for (Mix mix : plan.mixes()) {
-                rows.addAll(measure(mix));
-            }
-            if (own.isEmpty()) {
-                catalogue.deregister(client);
+            try {
+                for (Mix mix : plan.mixes()) {
+                    rows.addAll(measure(mix));
+                }
+            } finally {
+                if (own.isEmpty()) {
+                    catalogue.deregister(client);
+                }
             }
         }
         return rows;
@@ -117,7 +120,7 @@ public final class LoadBench implements AutoCloseable {
                         new HostPort(
                                 HostPort.parse("127.0.0.1:1").host(),
                                 echo.address().getPort()),
-                        plan.connections() / plan.processes(),
+                        (plan.connections() + i) / plan.processes(), // the last ones take what is left over
                         mix,
                         plan.tagsPerCall(),
                         plan.zipfExponent(),

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 import org.apache.thrift.TBase;
-import org.apache.thrift.TSerializer;
 
 /** A process that makes load: reads {@linkplain Stage stages} line by line, and answers each with what it came to. */
 final class LoadProcess implements AutoCloseable {
@@ -107,7 +106,7 @@ final class LoadProcess implements AutoCloseable {
             for (Operation operation : plan.mix().operations()) {
                 WireCall<?, ?> call = workload.next(operation);
                 TBase<?, ?> answer = call.on(clients.get(0)).join();
-                answerBytes = Math.max(answerBytes, new TSerializer().serialize(answer).length);
+                answerBytes = Math.max(answerBytes, WireCall.bytes(answer));
                 call.priming(answer).on(echoes.get(0)).join();
             }
             System.out.println(READY + answerBytes);

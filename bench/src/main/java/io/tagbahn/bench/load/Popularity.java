@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** How often each of several things is asked for, the first one most often where there is a difference. */
@@ -39,6 +42,22 @@ final class Popularity {
             ends[i] /= sum;
         }
         return new Popularity(count, ends);
+    }
+
+    /** So many different ones, or all that there are; in the place of one that comes again stands the next that is free. */
+    List<Integer> distinct(int wanted, RandomGenerator random) {
+        if (wanted == 1) {
+            return List.of(next(random));
+        }
+        List<Integer> drawn = new ArrayList<>(wanted);
+        BitSet taken = new BitSet();
+        while (drawn.size() < Math.min(wanted, count)) {
+            int free = taken.nextClearBit(next(random));
+            free = free < count ? free : taken.nextClearBit(0);
+            taken.set(free);
+            drawn.add(free);
+        }
+        return drawn;
     }
 
     int next(RandomGenerator random) {

@@ -48,7 +48,7 @@ final class Workload {
     }
 
     private WireCall<?, ?> registration(int own) {
-        List<Tag> some = drawn().stream().map(Tag::parse).distinct().toList();
+        List<Tag> some = drawn().stream().map(Tag::parse).toList();
         long generation = catalogue.generation() + ++ownGenerations[own];
         return WireCall.register(own(own), OWN_ADDRESS, some, RegisterMode.REPLACE, generation);
     }
@@ -70,8 +70,8 @@ final class Workload {
 
     private List<String> drawn() {
         List<String> drawn = new ArrayList<>(plan.tagsPerCall());
-        for (int i = 0; i < plan.tagsPerCall(); i++) {
-            drawn.add(Catalogue.tag(tags.next(random)));
+        for (int index : tags.distinct(plan.tagsPerCall(), random)) {
+            drawn.add(Catalogue.tag(index));
         }
         return drawn;
     }

@@ -5,6 +5,7 @@ package io.tagbahn.bench.scale;
  * What it takes to keep instances alive that are renewed every ten seconds.
  *
  * @param leasesPerCall 0 where there were no heartbeats: what the nodes take anyway
+ * @param connections to each node
  * @param callsPerSecond to all nodes
  * @param cpuPercent of one core, of all nodes together
  * @param cpuPercentMost of one core, of the node that takes most
@@ -14,6 +15,7 @@ package io.tagbahn.bench.scale;
 public record BeatRow(
         Setup setup,
         int leasesPerCall,
+        int connections,
         double callsPerSecond,
         double cpuPercent,
         double cpuPercentMost,

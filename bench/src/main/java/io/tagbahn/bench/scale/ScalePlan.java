@@ -44,8 +44,18 @@ public record ScalePlan(
 
     static final int BEAT_NODES = 3;
 
-    /** Of an instance that beats by itself, and of a process that does it for many. */
-    static final List<Integer> LEASES_PER_CALL = List.of(1, 100);
+    /**
+     * How heartbeats are sent.
+     *
+     * @param connections to each node
+     */
+    record Beating(int leasesPerCall, int connections) {}
+
+    /**
+     * By an agent that passes on each by itself; by instances with connections of their own, of which 300 are as far apart
+     * as any number; and by a process that renews many leases at once, as the client library does.
+     */
+    static final List<Beating> BEATINGS = List.of(new Beating(1, 1), new Beating(1, 300), new Beating(100, 1));
 
     public ScalePlan {
         tags = List.copyOf(tags);
@@ -92,6 +102,11 @@ public record ScalePlan(
                 Duration.ofMillis(500),
                 Duration.ofMillis(700),
                 Duration.ofSeconds(5));
+    }
+
+    /** Longer than that of other loads: at a few thousand calls a second compilers take their time. */
+    Duration beatWarmUp() {
+        return warmUp.multipliedBy(3);
     }
 
     int nodesMost() {

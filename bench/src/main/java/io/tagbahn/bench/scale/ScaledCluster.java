@@ -8,6 +8,7 @@ import io.tagbahn.bench.LoopOutcome;
 import io.tagbahn.bench.OpenLoop;
 import io.tagbahn.bench.RunningCluster.RunningNode;
 import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.scale.ScalePlan.Beating;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLoops;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** A cluster that is filled and measured. */
 final class ScaledCluster implements AutoCloseable {
@@ -164,20 +166,33 @@ final class ScaledCluster implements AutoCloseable {
     List<BeatRow> beats(Setup setup) throws IOException, InterruptedException {
         fill(setup);
         List<BeatRow> rows = new ArrayList<>();
-
-        for (int leases : ScalePlan.LEASES_PER_CALL) {
-            schedule.tell(
-                    setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, " + leases + " a call");
-            double echoPercent = echoPercent(setup, leases);
-            OpenLoop loop = warmBeats(setup, leases, clients);
-            List<Duration> before = cluster.cpu();
-            long startNanos = ticker.getAsLong();
-            LoopOutcome outcome = loop.run(plan.beatLength());
-            rows.add(row(setup, leases, before, ticker.getAsLong() - startNanos, echoPercent, Optional.of(outcome)));
+        for (Beating beating : ScalePlan.BEATINGS) {
+            schedule.tell(setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, "
+                    + beating.leasesPerCall() + " a call over " + beating.connections() + " connections");
+            double echoPercent = echoPercent(setup, beating);
+            List<RpcClient> to =
+                    connections(clients.stream().map(RpcClient::address).toList(), beating);
+            try {
+                OpenLoop loop = warmBeats(setup, beating.leasesPerCall(), to);
+                List<Duration> before = cluster.cpu();
+                long startNanos = ticker.getAsLong();
+                LoopOutcome outcome = loop.run(plan.beatLength());
+                rows.add(row(
+                        setup, beating, before, ticker.getAsLong() - startNanos, echoPercent, Optional.of(outcome)));
+            } finally {
+                to.forEach(RpcClient::close);
+            }
             schedule.passed(2 * schedule.beatSeconds());
         }
         rows.add(0, idle(setup)); // last, when what the filling left to do is done
         return rows;
+    }
+
+    /** To the addresses in turn. */
+    private List<RpcClient> connections(List<InetSocketAddress> addresses, Beating beating) {
+        return IntStream.range(0, addresses.size() * beating.connections())
+                .mapToObj(i -> client(addresses.get(i % addresses.size())))
+                .toList();
     }
 
     private OpenLoop warmBeats(Setup setup, int leases, List<RpcClient> to) throws InterruptedException {
@@ -189,13 +204,14 @@ final class ScaledCluster implements AutoCloseable {
             return population.heartbeat(first, leases, setup.instances()).on(to.get(number % to.size()));
         });
         if (!plan.warmUp().isZero()) {
-            loop.run(plan.warmUp());
+            loop.run(plan.beatWarmUp());
         }
         return loop;
     }
 
     /** What it takes to be woken by these heartbeats and to answer them. */
-    private double echoPercent(Setup setup, int leases) throws IOException, InterruptedException {
+    private double echoPercent(Setup setup, Beating beating) throws IOException, InterruptedException {
+        int leases = beating.leasesPerCall();
         WireCall<?, ?> beat = population.heartbeat(0, leases, setup.instances());
         WireCall<?, ?> priming = beat.priming(beat.on(clients.get(0)).join());
         List<EchoProcess> echoes = new ArrayList<>();
@@ -203,9 +219,9 @@ final class ScaledCluster implements AutoCloseable {
         try {
             for (int i = 0; i < setup.nodes(); i++) {
                 echoes.add(EchoProcess.start());
-                to.add(client(echoes.get(i).address()));
-                priming.on(to.get(i)).join();
             }
+            to.addAll(connections(echoes.stream().map(EchoProcess::address).toList(), beating));
+            to.subList(0, echoes.size()).forEach(client -> priming.on(client).join());
             OpenLoop loop = warmBeats(setup, leases, to);
             LongSupplier cpuNanos = () ->
                     echoes.stream().mapToLong(echo -> echo.cpu().toNanos()).sum();
@@ -228,12 +244,12 @@ final class ScaledCluster implements AutoCloseable {
         long startNanos = ticker.getAsLong();
         Thread.sleep(plan.beatLength().toMillis());
         schedule.passed(schedule.beatSeconds());
-        return row(setup, 0, before, ticker.getAsLong() - startNanos, 0, Optional.empty());
+        return row(setup, new Beating(0, 0), before, ticker.getAsLong() - startNanos, 0, Optional.empty());
     }
 
     private BeatRow row(
             Setup setup,
-            int leases,
+            Beating beating,
             List<Duration> before,
             long elapsedNanos,
             double echoPercent,
@@ -248,7 +264,8 @@ final class ScaledCluster implements AutoCloseable {
         }
         return new BeatRow(
                 setup,
-                leases,
+                beating.leasesPerCall(),
+                beating.connections(),
                 outcome.map(LoopOutcome::callsPerSecond).orElse(0.0),
                 sum,
                 most,

@@ -42,7 +42,7 @@ final class Schedule {
     }
 
     double beatSeconds() {
-        return (plan.beatLength().toMillis() + plan.warmUp().toMillis()) / 1e3;
+        return (plan.beatLength().toMillis() + plan.beatWarmUp().toMillis()) / 1e3;
     }
 
     private double secondsExpected() {
@@ -52,6 +52,6 @@ final class Schedule {
         return START_SECONDS * (plan.small().size() + plan.filled().size() + 1)
                 + levels * ScaleOperation.values().length * costSeconds()
                 + tagsFilled / FILLED_PER_SECOND
-                + beatSeconds() * (1 + 2 * ScalePlan.LEASES_PER_CALL.size());
+                + beatSeconds() * (1 + 2 * ScalePlan.BEATINGS.size());
     }
 }

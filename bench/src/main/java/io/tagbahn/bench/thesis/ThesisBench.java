@@ -46,6 +46,7 @@ public final class ThesisBench {
 
     private final ThesisPlan plan;
     private final ClusterStarter starter;
+    private final RawExchange raw;
     private final LongSupplier ticker;
     private final Progress progress;
     private final Map<Setup, Map<Experiment, Times>> times = new LinkedHashMap<>();
@@ -54,16 +55,20 @@ public final class ThesisBench {
 
     private record Times(List<Sample> cold, List<Sample> warm) {}
 
-    private ThesisBench(ThesisPlan plan, ClusterStarter starter, LongSupplier ticker, Progress progress) {
+    private ThesisBench(
+            ThesisPlan plan, ClusterStarter starter, RawExchange raw, LongSupplier ticker, Progress progress) {
         this.plan = plan;
         this.starter = starter;
+        this.raw = raw;
         this.ticker = ticker;
         this.progress = progress;
     }
 
     /** Measures, which takes minutes. */
     public static List<ThesisRow> run(ThesisPlan plan, ClusterStarter starter, LongSupplier ticker, Progress progress) {
-        return new ThesisBench(plan, starter, ticker, progress).run();
+        try (RawExchange raw = new RawExchange(ticker)) {
+            return new ThesisBench(plan, starter, raw, ticker, progress).run();
+        }
     }
 
     /** The 1,000 triples of DBpedia that the measurements register. */
@@ -112,7 +117,7 @@ public final class ThesisBench {
                 RpcClient node = RpcClient.create(
                         loops, socket(cluster.nodes().get(0).address()), config, new SplittableRandom(1));
                 RpcClient echo = RpcClient.create(loops, echoProcess.address(), config, new SplittableRandom(2))) {
-            use.accept(new ThesisRun(plan.tags(), node, echo, ticker));
+            use.accept(new ThesisRun(plan.tags(), node, echo, raw, ticker));
         }
     }
 
@@ -174,6 +179,7 @@ public final class ThesisBench {
                 plan.runs(),
                 summary(measured.warm(), Sample::nanos),
                 summary(measured.warm(), Sample::floorNanos).medianMillis(),
+                summary(measured.warm(), Sample::rawNanos).medianMillis(),
                 measured.warm().stream().mapToInt(Sample::repeated).sum(),
                 summary(measured.cold(), Sample::nanos).medianMillis());
     }

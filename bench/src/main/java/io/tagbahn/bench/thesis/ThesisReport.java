@@ -29,6 +29,7 @@ public final class ThesisReport implements Report {
             "stdevMillis",
             "floorMillis",
             "timesFloor",
+            "rawMillis",
             "repeated",
             "coldMillis",
             "singleToThis");
@@ -65,6 +66,7 @@ public final class ThesisReport implements Report {
                     Figure.of(times.stdevMillis()),
                     Figure.of(row.floorMillis()),
                     Figure.of(row.timesFloor()),
+                    Figure.of(row.rawMillis()),
                     Integer.toString(row.repeated()),
                     Figure.of(row.coldMillis()),
                     ratio.isPresent() ? Figure.of(ratio.getAsDouble()) : "-"));

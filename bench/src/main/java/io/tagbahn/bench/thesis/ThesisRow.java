@@ -8,6 +8,7 @@ import java.util.OptionalDouble;
  * What an experiment came to on clusters of one size.
  *
  * @param floorMillis median of the same calls, with the same bytes, to an echo, each right after the one to the node
+ * @param rawMillis median of as many bytes there and back without any protocol, each right after the echo
  * @param repeated calls to the node that had to be made again, all samples together
  * @param coldMillis median of the first time on each cluster, straight after its start
  */
@@ -18,6 +19,7 @@ public record ThesisRow(
         int runs,
         Summary times,
         double floorMillis,
+        double rawMillis,
         int repeated,
         double coldMillis) {
 

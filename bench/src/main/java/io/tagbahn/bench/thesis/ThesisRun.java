@@ -43,9 +43,10 @@ final class ThesisRun {
     /**
      * Times of an experiment.
      *
+     * @param rawNanos of as many bytes without a protocol; 0 while warming up
      * @param repeated calls that had to be made again
      */
-    record Sample(long nanos, long floorNanos, int repeated) {}
+    record Sample(long nanos, long floorNanos, long rawNanos, int repeated) {}
 
     /** Calls that are timed as a whole: one after the other, those of a step in parallel. */
     private record Steps(List<List<WireCall<?, ?>>> inTurn) {
@@ -63,16 +64,18 @@ final class ThesisRun {
     private final List<ServiceName> names;
     private final RpcClient node;
     private final RpcClient echo;
+    private final RawExchange raw;
     private final LongSupplier ticker;
     private final AtomicInteger repeated = new AtomicInteger();
     private final AtomicLong generation = new AtomicLong(1);
     private long pauseNanos;
 
-    ThesisRun(List<Tag> tags, RpcClient node, RpcClient echo, LongSupplier ticker) {
+    ThesisRun(List<Tag> tags, RpcClient node, RpcClient echo, RawExchange raw, LongSupplier ticker) {
         this.tags = tags;
         this.names = namesOf(tags);
         this.node = node;
         this.echo = echo;
+        this.raw = raw;
         this.ticker = ticker;
     }
 
@@ -186,7 +189,24 @@ final class ThesisRun {
         steps.inTurn().get(0).get(0).priming(answer).on(echo).join();
         startNanos = ticker.getAsLong();
         run(steps, echo);
-        return new Sample(nanos, ticker.getAsLong() - startNanos, repeatedNow);
+        long floorNanos = ticker.getAsLong() - startNanos;
+        return new Sample(
+                nanos, floorNanos, pauseNanos == 0 ? 0 : rawNanos(steps, WireCall.bytes(answer)), repeatedNow);
+    }
+
+    private long rawNanos(Steps steps, int answerBytes) {
+        long nanos = 0;
+        for (List<WireCall<?, ?>> step : steps.inTurn()) {
+            int bytes = step.stream()
+                    .mapToInt(call -> WireCall.bytes(call.arguments()))
+                    .sum();
+            long startNanos = ticker.getAsLong();
+            if (!step.isEmpty()) {
+                raw.exchange(bytes, step.size() * answerBytes);
+            }
+            nanos += ticker.getAsLong() - startNanos;
+        }
+        return nanos;
     }
 
     /** Makes the calls and returns the answer to the first. */

@@ -2,6 +2,7 @@
 package io.tagbahn.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.bench.RunningCluster;
 import io.tagbahn.bench.TestingClusters;
@@ -10,6 +11,7 @@ import io.tagbahn.model.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +81,24 @@ final class LoadBenchIT {
             try (RegistryClient client = RegistryClient.connect(address.toString())) {
                 assertThat(client.status().instances()).isZero();
             }
+        }
+    }
+
+    @Test
+    void measurementThatIsBrokenOffLeavesNothingInARegistryThatRunsAlready() {
+        try (RunningCluster cluster = new TestingClusters(folder).start(1, 1, List.of());
+                RegistryClient client =
+                        RegistryClient.connect(cluster.nodes().get(0).address().toString())) {
+            LoadPlan plan = plan(List.of(cluster.nodes().get(0).address()), List.of("register"), List.of(), false);
+
+            assertThatThrownBy(() -> LoadBench.run(plan, (nodes, replicas, jvm) -> cluster, GENERATION, now -> {
+                        if (client.status().instances() > 0) {
+                            throw new CancellationException();
+                        }
+                    }))
+                    .isInstanceOf(CancellationException.class);
+
+            assertThat(client.status().instances()).isZero();
         }
     }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PopularityTest {
 
@@ -35,6 +37,15 @@ final class PopularityTest {
         assertThat(shares[0]).isCloseTo(1 / harmonic, within(0.01));
         assertThat(shares[9]).isCloseTo(0.1 / harmonic, within(0.005));
         assertThat(shares[99]).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000,0,100", "1000,1,100", "100,10,100", "60,1,60"})
+    void tagsOfOneCallAreAllDifferent(int count, double exponent, int expected) {
+        assertThat(Popularity.zipf(count, exponent).distinct(100, new SplittableRandom(7)))
+                .hasSize(expected)
+                .doesNotHaveDuplicates()
+                .allMatch(index -> index >= 0 && index < count);
     }
 
     @Test

@@ -41,7 +41,7 @@ final class ScaleBenchIT {
         assertThat(results.held())
                 .hasSize(2)
                 .allSatisfy(row -> assertThat(row.isComplete()).as("%s", row).isTrue());
-        assertThat(results.beats()).extracting(BeatRow::leasesPerCall).containsExactly(0, 1, 100);
+        assertThat(results.beats()).extracting(BeatRow::leasesPerCall).containsExactly(0, 1, 1, 100);
         assertThat(results.estimates()).isNotEmpty();
     }
 }

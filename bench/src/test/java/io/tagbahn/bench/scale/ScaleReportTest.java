@@ -29,8 +29,8 @@ final class ScaleReportTest {
                         costs,
                         List.of(new HeldRow(many, 2.5, 200 << 20, 100 << 20, 0.5, 11_000, 11_000)),
                         List.of(
-                                new BeatRow(many, 0, 0, 3, 1.5, 0, 0, 0),
-                                new BeatRow(many, 100, 100, 13, 5, 2, 900, 0)),
+                                new BeatRow(many, 0, 0, 0, 3, 1.5, 0, 0, 0),
+                                new BeatRow(many, 100, 1, 100, 13, 5, 2, 900, 0)),
                         List.of(new EstimateRow(1_000, 3, 100, ScaleOperation.REGISTER, 250, 40_000, 9_000))));
     }
 

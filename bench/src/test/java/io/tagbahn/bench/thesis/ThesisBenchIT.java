@@ -35,6 +35,7 @@ final class ThesisBenchIT {
             assertThat(row.times().p95Millis())
                     .isGreaterThanOrEqualTo(row.times().medianMillis());
             assertThat(row.floorMillis()).isPositive();
+            assertThat(row.rawMillis()).isPositive();
             assertThat(row.coldMillis()).isPositive();
         });
     }

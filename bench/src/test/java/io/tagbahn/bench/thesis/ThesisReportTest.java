@@ -19,7 +19,7 @@ final class ThesisReportTest {
             for (int nodes : List.of(2, 5)) {
                 for (int replicas : List.of(1, 10)) {
                     rows.add(new ThesisRow(
-                            experiment, nodes, replicas, 3, new Summary(15, 4.5, 4.25, 9, 1.5), 0.5, 0, 120));
+                            experiment, nodes, replicas, 3, new Summary(15, 4.5, 4.25, 9, 1.5), 0.5, 0.2, 0, 120));
                 }
             }
         }
@@ -31,7 +31,7 @@ final class ThesisReportTest {
         List<List<String>> table = report().table();
         assertThat(table).hasSize(1 + 6 * 4).allSatisfy(row -> assertThat(row).hasSameSizeAs(table.get(0)));
         assertThat(table.get(1))
-                .startsWith("T2", "single", "2", "1", "3", "15", "4.5", "4.25", "9", "1.5", "0.5", "8.5");
+                .startsWith("T2", "single", "2", "1", "3", "15", "4.5", "4.25", "9", "1.5", "0.5", "8.5", "0.2");
         assertThat(report().csv().lines()).hasSize(25).first().asString().startsWith("table,mode,nodes,replicas");
     }
 
@@ -70,6 +70,6 @@ final class ThesisReportTest {
     }
 
     private static ThesisRow row(Experiment experiment, int nodes, double millis) {
-        return new ThesisRow(experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0), 1, 0, 1);
+        return new ThesisRow(experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0), 1, 1, 0, 1);
     }
 }
