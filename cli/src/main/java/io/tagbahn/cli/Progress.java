@@ -9,6 +9,9 @@ final class Progress {
 
     private static final int BAR_CHARS = 30;
 
+    /** Before so much is done, the time that has gone by says nothing of what is left. */
+    private static final double SHARE_TO_GUESS = 0.005;
+
     private final Environment environment;
     private final long startNanos;
     private final boolean overwriting;
@@ -47,7 +50,7 @@ final class Progress {
     }
 
     private String left(double share) {
-        if (share <= 0) {
+        if (share < SHARE_TO_GUESS) {
             return "      ";
         }
         double spentNanos = environment.nanos().getAsLong() - startNanos;

@@ -46,9 +46,20 @@ public final class PollPause {
 
     /** A call has come, or is being made. */
     void called(String method, long nowNanos) {
-        if (lengthNanos > 0 && nowNanos - hurriedNanos > GRAIN_NANOS && !patientMethods.contains(method)) {
+        if (isNews(nowNanos) && !patientMethods.contains(method)) {
             hurriedNanos = nowNanos;
         }
+    }
+
+    /** Something has begun that takes further rounds until its call is known: a connection, or a long message. */
+    void hurry(long nowNanos) {
+        if (isNews(nowNanos)) {
+            hurriedNanos = nowNanos;
+        }
+    }
+
+    private boolean isNews(long nowNanos) {
+        return lengthNanos > 0 && nowNanos - hurriedNanos > GRAIN_NANOS;
     }
 
     /**

@@ -81,6 +81,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         answers = new AnswerQueue(channel, batch, this::form);
         clock = new ConnectionClock(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
+        shared.loops.pause().hurry(clock.lastReadNanos());
     }
 
     @Override
@@ -127,6 +128,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
         cutter.trim();
+        if (cutter.partialBytes() > 0) {
+            shared.loops.pause().hurry(clock.lastReadNanos());
+        }
         accountMemory();
         flush();
     }

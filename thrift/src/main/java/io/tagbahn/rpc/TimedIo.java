@@ -45,7 +45,7 @@ final class TimedIo implements IoHandler {
         }
     }
 
-    /** Tasks don't wait for it: one that comes after the look at them finds the thread, and wakes it. */
+    /** Timers may be late by it, tasks are not: one that comes after the look at them finds the thread, and wakes it. */
     private void pause(long nanos) {
         pausing = Thread.currentThread();
         if (timed.canBlock()) {

@@ -4,12 +4,16 @@ package io.tagbahn.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.thrift.Discovery;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** When loops pause before they poll, and what ends that. */
@@ -48,15 +52,50 @@ class PollPauseTest {
     }
 
     @Test
+    void connectionsAndCallsInAndOutEndThem() throws Exception {
+        AtomicLong now = new AtomicLong(CALM);
+        WireForm form = WireForm.FRAMED_BINARY;
+        try (RpcLoops loops = RpcLoops.start("hurried", 1, now::get, pause);
+                RpcServer server = server(loops);
+                RawClient raw = new RawClient(server.address());
+                ServerCase other = new ServerCase(RpcLimits.defaults());
+                RpcClient client = RpcClient.create(
+                        loops, other.server.address(), RpcClientConfig.defaults(), new SplittableRandom(1))) {
+            await("a connection").until(() -> pause.nanos(0, now.get()) == 0);
+
+            now.addAndGet(CALM);
+            raw.send(RawClient.owners(form, 1, "in"));
+            assertThat(raw.receive(form).owner()).isEqualTo("in");
+            assertThat(pause.nanos(0, now.get())).as("a call that comes").isZero();
+
+            now.addAndGet(CALM);
+            raw.send(Arrays.copyOf(RawClient.owners(form, 2, "half"), 12));
+            await("a part of a message").until(() -> pause.nanos(0, now.get()) == 0);
+
+            now.addAndGet(CALM);
+            client.call(
+                    "owners",
+                    new Discovery.owners_args("out", null),
+                    Discovery.owners_result::new,
+                    Duration.ofMinutes(1));
+            assertThat(pause.nanos(0, now.get())).as("a call that is made").isZero();
+        }
+    }
+
+    private static RpcServer server(RpcLoops loops) {
+        return RpcServer.start(
+                loops,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                new TestService().service(),
+                RpcLimits.defaults());
+    }
+
+    @Test
     void pausingLoopLeavesSocketsUnreadButIsWokenByATask() throws Exception {
         PollPause endless = new PollPause(Duration.ofHours(1), Set.of("owners"), wanted::get, System.nanoTime() - CALM);
         WireForm form = WireForm.FRAMED_BINARY;
         try (RpcLoops loops = RpcLoops.start("pausing", 1, System::nanoTime, endless);
-                RpcServer server = RpcServer.start(
-                        loops,
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        new TestService().service(),
-                        RpcLimits.defaults())) {
+                RpcServer server = server(loops)) {
             Thread loop = loops.group().submit(Thread::currentThread).get(20, TimeUnit.SECONDS);
             await().until(() -> loop.getState() == Thread.State.TIMED_WAITING);
             try (RawClient raw = new RawClient(server.address())) {

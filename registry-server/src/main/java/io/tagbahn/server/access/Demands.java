@@ -8,8 +8,10 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -123,30 +125,52 @@ public final class Demands {
         };
     }
 
-    /** To register an instance, or to change its tags. */
+    /** To register an instance with all of its tags. */
     public static Demand register(Instance instance, List<Tag> tags) {
+        return register(instance, tags, true);
+    }
+
+    /** To add tags to an instance, or to remove them; whose it is, is looked at by {@link #touch}. */
+    public static Demand amend(Instance instance, List<Tag> tags) {
+        return register(instance, tags, false);
+    }
+
+    private static Demand register(Instance instance, List<Tag> tags, boolean areAll) {
         return (caller, closure) -> {
             caller.need(Scope.REGISTER);
             if (!caller.isUnlimited()) {
-                outside(caller, instance, tags, closure).ifPresent(what -> {
+                outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
                     throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
                 });
             }
         };
     }
 
-    /** @throws io.tagbahn.model.Unauthorized where what is registered is outside a caller's limits */
-    public static void touch(Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
-        // What it is registered under is not for this caller to read.
-        if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), closure)
-                .isPresent()) {
-            throw caller.refusal("may not touch instance " + stored.id() + ": it is limited" + of(caller.limits()));
-        }
+    /** To change or take out what is registered. */
+    public static Demand touch(Instance stored, List<String> entries) {
+        return (caller, closure) -> {
+            // What it is registered under is not for this caller to read.
+            if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
+                    .isPresent()) {
+                throw caller.refusal("may not touch instance " + stored.id() + ": it is limited" + of(caller.limits()));
+            }
+        };
+    }
+
+    /** To leave a registration with what remains of its entries where tags are removed. */
+    public static Demand leave(Instance stored, List<String> entries, List<Tag> removed) {
+        Set<Tag> gone = new HashSet<>(removed);
+        return register(
+                stored,
+                entries.stream()
+                        .map(Tag::parse)
+                        .filter(tag -> !gone.contains(tag))
+                        .toList());
     }
 
     /** The first name or tag of a registration that is outside a caller's limits, for people. */
     private static Optional<String> outside(
-            Principal caller, Instance instance, List<Tag> tags, Supplier<Closure> closure) {
+            Principal caller, Instance instance, List<Tag> tags, boolean areAll, Supplier<Closure> closure) {
         TokenLimits limits = caller.limits();
         String name = instance.serviceName().value();
         if (limits.isOfNames() && !Reach.holdsName(limits, name)) {
@@ -166,7 +190,7 @@ public final class Demands {
         }
         boolean isAnchored =
                 limits.isOfNames() || reach.holds(asTag) || tags.stream().anyMatch(reach::holds);
-        return isAnchored ? Optional.empty() : Optional.of("'" + shown(name) + "' without a tag");
+        return isAnchored || !areAll ? Optional.empty() : Optional.of("'" + shown(name) + "' without a tag");
     }
 
     /** Whether a caller may see an entry, under one of its tags or names, in a listing. */

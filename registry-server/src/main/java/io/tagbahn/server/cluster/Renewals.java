@@ -29,6 +29,8 @@ final class Renewals {
     static final int DENSE = 24;
     /** Of leases that go together: they fit into the shortest message that can be set. */
     static final int BYTES_MAX = 56_000;
+    /** Calls that go together: each takes a place among the writes that may wait at a node. */
+    static final int CALLS_MAX = 200;
     /** Of a call that waits: a longer one is worth messages of its own. */
     static final int LEASES_MAX = 50;
     /** How long nothing is gathered after a wait in vain. */
@@ -62,6 +64,7 @@ final class Renewals {
         private final List<LeaseRef> leases = new ArrayList<>();
         private final CompletableFuture<HeartbeatVotes> votes = new CompletableFuture<>();
         private Timer.Scheduled end = () -> {};
+        private int calls;
         private int bytes;
         private long deadlineNanos;
         private long firstNanos;
@@ -95,11 +98,12 @@ final class Renewals {
                 return CompletableFuture.failedFuture(new NotReady("the node is stopping", Optional.empty()));
             }
             joined = open;
-            if (joined == null || joined.bytes + bytes > BYTES_MAX) {
+            if (joined == null || joined.calls == CALLS_MAX || joined.bytes + bytes > BYTES_MAX) {
                 full = joined;
                 joined = begin(nowNanos, deadlineNanos);
             }
             joined.leases.addAll(leases);
+            joined.calls++;
             joined.bytes += bytes;
             joined.lastNanos = nowNanos;
             joined.deadlineNanos += Math.min(0, deadlineNanos - joined.deadlineNanos);

@@ -15,15 +15,12 @@ public final class Pace {
 
     static final long TURN_NANOS = 100_000;
 
-    /** The rest of a longer turn went by in waiting, for a processor or for an answer. */
-    static final long TURN_NANOS_COUNTED_MAX = 1_000_000;
-
-    private static final long REST_NANOS_MAX = 10_000_000;
+    /** The rest of a longer turn most likely went by in waiting, for a processor or for an answer. */
+    static final long TURN_NANOS_COUNTED_MAX = 3_000_000;
 
     private final LongSupplier ticker;
     private final LongConsumer sleep;
     private long turnNanos;
-    private long workedNanos;
 
     /** Of work that begins now. */
     public Pace(LongSupplier ticker) {
@@ -40,21 +37,17 @@ public final class Pace {
      * Rests where a turn is over.
      *
      * @param dutyPercent the share of its time that the thread is to work, 1..100
+     * @return how long that turn took; 0 where it goes on
      */
-    public void keep(int dutyPercent) {
+    public long keep(int dutyPercent) {
         long turn = Math.min(ticker.getAsLong() - turnNanos, TURN_NANOS_COUNTED_MAX);
         if (turn < TURN_NANOS) {
-            return;
+            return 0;
         }
-        workedNanos += turn;
         if (dutyPercent < 100) {
-            sleep.accept(Math.min(REST_NANOS_MAX, turn * (100 - dutyPercent) / dutyPercent));
+            sleep.accept(turn * (100 - dutyPercent) / dutyPercent);
         }
         turnNanos = ticker.getAsLong();
-    }
-
-    /** How long all turns have taken together. */
-    public long workedNanos() {
-        return workedNanos;
+        return turn;
     }
 }

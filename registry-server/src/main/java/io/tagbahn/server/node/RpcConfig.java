@@ -98,7 +98,7 @@ public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) 
                     Duration.ZERO,
                     Duration.ofMillis(20),
                     "How long sockets are left unread, to read many calls at once, while a node of a cluster gets"
-                            + " more than 500 heartbeats a second and has had no other call for 50 ms. The first other call"
+                            + " more than 500 heartbeats a second and has had no other call or new connection for 50 ms. The first other call"
                             + " may wait as long; 0: never."));
 
     private static final int LOOPS_MAX = 16;

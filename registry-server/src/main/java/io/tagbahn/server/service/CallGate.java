@@ -158,13 +158,21 @@ final class CallGate {
         });
     }
 
+    /** What a call asks of its caller besides, once it is known what it is about. */
+    void check(Principal caller, Demand demand) {
+        counted(() -> {
+            demand.check(caller, closure);
+            return caller;
+        });
+    }
+
     /** Whether a caller may see an entry in a list. */
     boolean mayRead(Principal caller, String entry) {
         return Demands.mayRead(caller, entry, closure);
     }
 
     /** Has a check counted where it refuses the caller. */
-    Principal counted(Supplier<Principal> check) {
+    private Principal counted(Supplier<Principal> check) {
         try {
             return check.get();
         } catch (Unauthorized e) {

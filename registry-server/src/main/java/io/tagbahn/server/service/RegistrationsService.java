@@ -27,6 +27,9 @@ public final class RegistrationsService {
     /** Registrations on one page, and how many there are where a query says nothing. */
     public static final int REGISTRATIONS_PER_PAGE_MAX = 1_000;
 
+    /** Where a limited caller may see none of those that were read, so many times as many are read next. */
+    private static final int READ_GROWTH = 4;
+
     private final CallGate gate;
     private final Supplier<Cluster> cluster;
 
@@ -52,14 +55,13 @@ public final class RegistrationsService {
             }
             Place from =
                     cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(Place.START);
-            return page(caller, from, most, false, deadlineNanos);
+            return page(caller, from, most, most, false, deadlineNanos);
         });
     }
 
     /** A cursor can be read: it names no instance that its caller may not see. */
     private CompletionStage<RegistrationsPage> page(
-            Principal caller, Place from, int most, boolean degradedSoFar, long deadlineNanos) {
-        int read = caller.isUnlimited() ? most : REGISTRATIONS_PER_PAGE_MAX;
+            Principal caller, Place from, int most, int read, boolean degradedSoFar, long deadlineNanos) {
         return cluster.get().records(from, read, deadlineNanos).thenCompose(found -> {
             boolean degraded = degradedSoFar || found.degraded();
             List<Change.RecordCopy> seen = found.records().stream()
@@ -68,8 +70,11 @@ public final class RegistrationsService {
             List<Change.RecordCopy> told = seen.subList(0, Math.min(most, seen.size()));
             Optional<Place> next = found.next();
             if (!caller.isUnlimited() && (next.isPresent() || seen.size() > most)) {
-                if (told.isEmpty() && next.orElseThrow().bucket() == from.bucket()) {
-                    return page(caller, next.orElseThrow(), most, degraded, deadlineNanos);
+                if (told.isEmpty()
+                        && (read < REGISTRATIONS_PER_PAGE_MAX
+                                || next.orElseThrow().bucket() == from.bucket())) {
+                    int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * read);
+                    return page(caller, next.orElseThrow(), most, more, degraded, deadlineNanos);
                 }
                 next = Optional.of(
                         told.isEmpty()

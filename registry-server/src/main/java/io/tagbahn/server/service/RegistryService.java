@@ -16,6 +16,7 @@ import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
@@ -122,13 +123,16 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration}, {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
-        Demand demand = Demands.register(request.instance(), request.tags());
+        Demand demand = request.mode() == RegisterMode.REPLACE
+                ? Demands.register(request.instance(), request.tags())
+                : Demands.amend(request.instance(), request.tags());
         return gate.write(context, demand, (deadlineNanos, caller) -> {
-            CompletionStage<Written> done = touching(
-                    caller,
-                    request.instance().id(),
-                    deadlineNanos,
-                    known -> cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos));
+            CompletionStage<Written> done = touching(caller, request.instance().id(), deadlineNanos, known -> {
+                known.filter(record -> request.mode() == RegisterMode.REMOVE)
+                        .ifPresent(record ->
+                                gate.check(caller, Demands.leave(record.instance(), record.entries(), request.tags())));
+                return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
+            });
             // Looked for while others are at work.
             List<TagWarning> warnings = warnings(request.tags());
             return done.thenApply(written -> new LeaseGrant(
@@ -212,10 +216,7 @@ public final class RegistryService {
             return change.apply(Optional.empty());
         }
         return cluster.get().record(id, deadlineNanos).thenCompose(known -> {
-            known.ifPresent(record -> gate.counted(() -> {
-                Demands.touch(caller, record.instance(), record.entries(), this::closure);
-                return caller;
-            }));
+            known.ifPresent(record -> gate.check(caller, Demands.touch(record.instance(), record.entries())));
             return change.apply(known);
         });
     }

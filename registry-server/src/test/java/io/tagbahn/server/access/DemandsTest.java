@@ -170,12 +170,13 @@ class DemandsTest {
     @Test
     void whatAnotherServiceRegisteredIsNotTouched() {
         Instance stored = Instance.of(new ServiceName("payments"), HostPort.parse("10.0.0.1:80"));
-        assertThatThrownBy(() -> Demands.touch(SHOP, stored, List.of("payments"), () -> CLOSURE))
+        assertThatThrownBy(() -> Demands.touch(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class)
                 .hasMessageContaining("payments/10.0.0.1:80");
-        assertThatThrownBy(() -> Demands.touch(BOOKS, stored, List.of(NS + "Payment", "payments"), () -> CLOSURE))
+        assertThatThrownBy(() -> Demands.touch(stored, List.of(NS + "Payment", "payments"))
+                        .check(BOOKS, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class);
-        Demands.touch(BOOKS, stored, List.of(NS + "Novel", "payments"), () -> CLOSURE);
+        Demands.touch(stored, List.of(NS + "Novel", "payments")).check(BOOKS, () -> CLOSURE);
     }
 
     @Test

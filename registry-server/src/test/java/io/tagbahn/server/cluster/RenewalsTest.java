@@ -76,7 +76,7 @@ class RenewalsTest {
         beatForASecond(count, SECOND);
 
         assertThat(waits).hasSize(count).allMatch(wait -> wait.compareTo(Renewals.WAIT) <= 0);
-        assertThat(messages).hasSizeLessThan(count / 30).allMatch(leases -> leases.size() <= 1_000);
+        assertThat(messages).hasSizeLessThan(count / 30).allMatch(leases -> leases.size() <= Renewals.CALLS_MAX);
         assertThat(messages.stream().mapToInt(List::size).sum()).isEqualTo(count);
     }
 
@@ -100,7 +100,7 @@ class RenewalsTest {
         time.run(SECOND);
 
         assertThat(messages.stream().mapToInt(List::size).max().orElseThrow())
-                .isBetween(50, Renewals.BYTES_MAX / InstanceId.BYTES_MAX);
+                .isBetween(50, 65_536 / (InstanceId.BYTES_MAX + 32));
     }
 
     @Test

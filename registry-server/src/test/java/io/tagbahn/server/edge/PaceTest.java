@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How long work gives way, by a clock that only work and rests move. */
 class PaceTest {
@@ -18,23 +18,23 @@ class PaceTest {
     private final Traffic traffic = new Traffic(() -> calls, () -> nowNanos);
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 25, 100})
-    void threadWorksForItsShareOfTheTime(int dutyPercent) {
+    @CsvSource({"3,10000", "25,10000", "100,10000", "3,2000000", "25,2000000"})
+    void threadWorksForItsShareOfTheTime(int dutyPercent, long stepNanos) {
+        long workedNanos = 0;
         for (int step = 0; step < 10_000; step++) {
-            nowNanos += Pace.TURN_NANOS / 10;
-            pace.keep(dutyPercent);
+            nowNanos += stepNanos;
+            workedNanos += pace.keep(dutyPercent);
         }
 
-        assertThat(pace.workedNanos()).isEqualTo(1_000 * Pace.TURN_NANOS);
-        assertThat(100.0 * pace.workedNanos() / nowNanos).isCloseTo(dutyPercent, within(0.01));
+        assertThat(workedNanos).isEqualTo(10_000 * stepNanos);
+        assertThat(100.0 * workedNanos / nowNanos).isCloseTo(dutyPercent, within(0.01));
     }
 
     @Test
     void waitingIsNotTakenForWork() {
         nowNanos += Duration.ofSeconds(1).toNanos();
-        pace.keep(25);
 
-        assertThat(pace.workedNanos()).isEqualTo(Pace.TURN_NANOS_COUNTED_MAX);
+        assertThat(pace.keep(25)).isEqualTo(Pace.TURN_NANOS_COUNTED_MAX);
     }
 
     @Test

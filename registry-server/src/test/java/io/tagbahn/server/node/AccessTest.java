@@ -13,6 +13,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.HeartbeatQuery;
+import io.tagbahn.thrift.Instance;
 import io.tagbahn.thrift.LeaseGrant;
 import io.tagbahn.thrift.LeaseRef;
 import io.tagbahn.thrift.NewToken;
@@ -359,6 +360,11 @@ class AccessTest {
 
         assertThat(operator.discover("payments")).isEqualTo(1);
         books.register("b", "books", NS + "Book");
+        Instance own = instance("b", "books", "10.0.0.1", 80);
+        books.register(new RegisterQuery(own, List.of()).setMode(RegisterMode.ADD));
+        assertDenied(
+                Unauthorized.Reason.NOT_ALLOWED,
+                () -> books.register(new RegisterQuery(own, List.of(NS + "Book")).setMode(RegisterMode.REMOVE)));
         books.deregister("b", 0);
         assertThat(operator.names()).containsExactly("payments");
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -236,10 +237,11 @@ final class HttpAccessTest {
                         .doesNotContain("hidden");
             } while (!cursor.isEmpty());
             assertThat(told).containsExactlyInAnyOrderElementsOf(own);
-            for (int i = 0; i < 2_500; i++) {
-                operator.deregister("hidden-" + i, 0);
+        } finally {
+            try (AccessCaller operator = new AccessCaller(node, full)) {
+                IntStream.range(0, 2_500).forEach(i -> operator.deregister("hidden-" + i, 0));
+                List.of("s1", "s2").forEach(id -> operator.deregister(id, 0));
             }
-            List.of("s1", "s2").forEach(id -> operator.deregister(id, 0));
         }
     }
 

@@ -38,6 +38,7 @@ final class Budget {
     private final long endNanos;
     private final Pace pace;
     private final BooleanSupplier isBusy;
+    private long workedNanos;
     private boolean gaveWay;
     private int steps;
     private long held;
@@ -68,17 +69,38 @@ final class Budget {
 
     /** To be called for every triple, row and character that is looked at. */
     void step() {
-        if (failure != null) {
-            throw new QueryCancelledException();
-        }
-        if (++steps == STEPS_PER_LOOK) {
-            steps = 0;
+        if (isTimeToLook()) {
             look();
         }
     }
 
+    /** The same in work that other queries wait for and later ones are spared: it never counts as heavy. */
+    void stepForAll() {
+        if (isTimeToLook()) {
+            checkTime();
+            pace.keep(terms.dutyPercent());
+        }
+    }
+
+    private boolean isTimeToLook() {
+        if (failure != null) {
+            throw new QueryCancelledException();
+        }
+        steps = (steps + 1) % STEPS_PER_LOOK;
+        return steps == 0;
+    }
+
     /** To be called before what may take as long as thousands of steps. */
     void look() {
+        checkTime();
+        boolean givesWay = terms.busyDutyPercent() < terms.dutyPercent()
+                && workedNanos >= HEAVY.toNanos()
+                && isBusy.getAsBoolean();
+        gaveWay |= givesWay;
+        workedNanos += pace.keep(givesWay ? terms.busyDutyPercent() : terms.dutyPercent());
+    }
+
+    private void checkTime() {
         if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
                     "the query took longer than " + time.toMillis()
@@ -89,11 +111,6 @@ final class Budget {
                     Signal.STOP,
                     Optional.empty()));
         }
-        boolean givesWay = terms.busyDutyPercent() < terms.dutyPercent()
-                && pace.workedNanos() >= HEAVY.toNanos()
-                && isBusy.getAsBoolean();
-        gaveWay |= givesWay;
-        pace.keep(givesWay ? terms.busyDutyPercent() : terms.dutyPercent());
     }
 
     /** To be called for every row that is kept in memory. */

@@ -108,7 +108,7 @@ final class RegistryCopy {
             Set<String> services = new TreeSet<>();
             Set<String> tags = new LinkedHashSet<>();
             for (Registered registered : read.registrations()) {
-                budget.step();
+                budget.stepForAll();
                 services.add(registered.instance().serviceName().value());
                 tags.addAll(registered.tags());
                 add(new Described.OfInstance(
@@ -118,7 +118,7 @@ final class RegistryCopy {
                 add(new Described.OfService(Terms.service(name), name));
             }
             for (String tag : tags) {
-                budget.step();
+                budget.stepForAll();
                 add(new Described.OfTag(Terms.tag(tag), tag));
             }
             isPrepared = true;
@@ -167,7 +167,7 @@ final class RegistryCopy {
         Map<Node, List<Node>> index = new HashMap<>();
         for (Described thing : things(budget).values()) {
             if (thing.has(predicate)) {
-                budget.step();
+                budget.stepForAll();
                 thing.tell((subject, property, object) -> {
                     if (property.equals(predicate)) {
                         index.computeIfAbsent(object, value -> new ArrayList<>(1))
@@ -203,7 +203,7 @@ final class RegistryCopy {
         if (!isInferred) {
             tagTermsAnswering.clear();
             for (Node each : tagTerms(budget)) {
-                budget.step();
+                budget.stepForAll();
                 for (Node answered : answeredBy(each)) {
                     tagTermsAnswering
                             .computeIfAbsent(answered, unused -> new ArrayList<>(1))

@@ -93,7 +93,7 @@ final class RegistryReader {
         boolean degraded = false;
         long bytes = 0;
         do {
-            budget.step();
+            budget.stepForAll();
             RegistrationsPage page = Answers.within(
                     services.registrations().registrations(cursor, OptionalInt.of(PAGE), within(context, budget)),
                     left(budget));

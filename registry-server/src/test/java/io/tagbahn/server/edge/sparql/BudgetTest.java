@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import org.apache.jena.query.QueryCancelledException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +31,19 @@ class BudgetTest {
 
         assertThat(String.valueOf(budget.failure().orElseThrow().getMessage()).contains("sparql.busy-duty-percent"))
                 .isEqualTo(givesWay);
+    }
+
+    @Test
+    void preparingTheCopyMakesNoQueryHeavy() {
+        Budget budget = new Budget(SparqlTerms.defaults(), () -> true, () -> nowNanos, Duration.ofMillis(100));
+        while (nowNanos < 90 * TURN_NANOS) {
+            nowNanos += TURN_NANOS / 100;
+            budget.stepForAll();
+        }
+        budget.look();
+        nowNanos += 10 * TURN_NANOS;
+
+        assertThatThrownBy(budget::look).isInstanceOf(QueryCancelledException.class);
+        assertThat(budget.failure().orElseThrow()).hasMessageNotContaining("gave way");
     }
 }
