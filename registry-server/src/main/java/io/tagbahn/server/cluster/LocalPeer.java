@@ -286,11 +286,7 @@ final class LocalPeer implements Replica {
                         }
                     }
                     if (sum != buckets[bucket] && holdings.size() < HOLDINGS_MAX && bytes[0] < copyBytesMax) {
-                        for (Held held : store.held(bucket, Optional.empty(), now)) {
-                            if (shares.isHome(asker, rank, held.id())) {
-                                shares.actual(id, held).ifPresent(here::add);
-                            }
-                        }
+                        here.addAll(digests.actualHoldings(asker, rank, bucket));
                         different.add(bucket);
                         holdings.addAll(here);
                         here.forEach(holding -> bytes[0] += Batches.bytesOf(holding));

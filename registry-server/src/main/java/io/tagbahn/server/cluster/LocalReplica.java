@@ -53,7 +53,7 @@ public final class LocalReplica implements AutoCloseable {
 
     private static final int BUCKETS_PER_TURN = 64;
     /** Instances after which a turn of a walk ends with the bucket. */
-    private static final int INSTANCES_PER_TURN = 1_000;
+    private static final int INSTANCES_PER_TURN = 250;
 
     /** Entries or leases up to which a write is brief: it takes about as long as reading its call did. */
     private static final int BRIEF_MAX = 1_024;

@@ -186,22 +186,20 @@ final class Repairer {
             if (compared.buckets().isEmpty() || compared.node().ring() != view.hash()) {
                 return CompletableFuture.completedFuture(0);
             }
-            return plan(shares, rank, peer, compared, deadlineNanos)
+            return plan(view.digests(), rank, peer, compared, deadlineNanos)
                     .thenCompose(repair -> carryOut(view, shares, peer, repair, deadlineNanos));
         });
     }
 
-    private CompletionStage<Repair> plan(Shares shares, int rank, Replica peer, Compared compared, long deadlineNanos) {
+    private CompletionStage<Repair> plan(
+            Digests digests, int rank, Replica peer, Compared compared, long deadlineNanos) {
+        Shares shares = digests.shares();
         List<Holding> expected = new ArrayList<>();
         Set<Integer> different = Set.copyOf(compared.buckets());
         return replica.walk(deadlineNanos, (store, bucket, now) -> {
                     if (different.contains(bucket)) {
-                        for (Held held : store.held(bucket, Optional.empty(), now)) {
-                            if (held.home() && shares.isHome(state.view().self(), rank, held.id())) {
-                                Optional.ofNullable(shares.expected(held).get(peer.id()))
-                                        .ifPresent(expected::add);
-                            }
-                        }
+                        digests.refresh(store, bucket, now);
+                        expected.addAll(digests.expectedHoldings(peer.id(), rank, bucket));
                         for (Tombstone gone :
                                 tombstones(store, shares, state.view().self(), rank, bucket, now)) {
                             if (shares.isHome(peer.id(), gone.id())) {

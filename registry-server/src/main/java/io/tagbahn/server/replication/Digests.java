@@ -1,35 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.replication;
 
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.peer.Holding;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.Held;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The hashes by which one node compares its instances with others on one ring, bucket by bucket. They are kept, and worked
- * out anew for buckets that have changed: a registry at rest reads none of its tags to compare them.
+ * out anew for instances that have changed: the tags of all others are not read again, however much is written beside them.
  *
  * <p>Tombstones are not in them, since those end by themselves. For the writer of the store.
  */
 public final class Digests {
 
+    private static final String[] NO_NODES = {};
+    private static final long[] NO_HASHES = {};
+
     private final String self;
     private final Shares shares;
     private final long[] versions = new long[Buckets.COUNT];
-    private final BitSet misplaced = new BitSet(Buckets.COUNT);
+    private final int[] misplaced = new int[Buckets.COUNT];
+    /** By bucket. */
+    private final List<Map<InstanceId, Counted>> counted = Stream.<Map<InstanceId, Counted>>generate(
+                    () -> new HashMap<>(0))
+            .limit(Buckets.COUNT)
+            .toList();
     /** What a node should hold of instances of which this one is the home of a rank. */
     private final Map<Ranked, long[]> expected = new HashMap<>();
     /** What this node holds of instances of which a node is the home of a rank. */
     private final Map<Ranked, long[]> actual = new HashMap<>();
 
     private record Ranked(String node, int rank) {}
+
+    /**
+     * One version of an instance as it counts in the hashes. In arrays, as there is one for each instance.
+     *
+     * @param kind of what this node holds of it; null where that is nothing that it should
+     * @param nodes that should hold something of it, and the {@code hashes} of that; none where this one is no home
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Counted(
+            long version,
+            long generation,
+            boolean isInPlace,
+            Holding.@Nullable Kind kind,
+            long hash,
+            String[] nodes,
+            long[] hashes) {
+
+        Optional<Holding> actual(InstanceId id) {
+            return Optional.ofNullable(kind).map(held -> new Holding(id, generation, held, hash));
+        }
+
+        Holding expected(InstanceId id, int place, List<String> homes) {
+            Holding.Kind wanted = homes.contains(nodes[place]) ? Holding.Kind.RECORD : Holding.Kind.POSTINGS;
+            return new Holding(id, generation, wanted, hashes[place]);
+        }
+    }
 
     /** Those of a store in which nothing was written yet. */
     public Digests(String self, Shares shares) {
@@ -47,31 +86,80 @@ public final class Digests {
         if (versions[bucket] == store.version(bucket)) {
             return;
         }
-        expected.values().forEach(hashes -> hashes[bucket] = 0);
-        actual.values().forEach(hashes -> hashes[bucket] = 0);
-        misplaced.clear(bucket);
-        for (Held held : store.held(bucket, Optional.empty(), now)) {
-            count(held, bucket);
+        Map<InstanceId, Counted> instances = counted.get(bucket);
+        store.forEachVersion(bucket, (id, version) -> {
+            Counted before = instances.get(id);
+            if (before == null || before.version() != version) {
+                if (before != null) {
+                    count(id, before, -1);
+                }
+                Counted present = counted(store.held(id, now).orElseThrow(), version);
+                instances.put(id, present);
+                count(id, present, 1);
+            }
+        });
+        if (instances.size() > store.instanceCount(bucket)) {
+            for (InstanceId id : List.copyOf(instances.keySet())) {
+                if (!store.holds(id)) {
+                    count(id, Objects.requireNonNull(instances.remove(id)), -1);
+                }
+            }
         }
         versions[bucket] = store.version(bucket);
     }
 
-    private void count(Held held, int bucket) {
-        List<String> homes = shares.homes(held.id());
-        shares.actual(self, held).map(Shares::inBucket).ifPresent(hash -> {
+    private Counted counted(Held held, long version) {
+        Optional<Holding> own = shares.actual(self, held);
+        Map<String, Holding> ofNodes = held.home() && shares.isHome(self, held.id()) ? shares.expected(held) : Map.of();
+        return new Counted(
+                version,
+                held.generation(),
+                shares.isInPlace(self, held),
+                own.map(Holding::kind).orElse(null),
+                own.map(Holding::hash).orElse(0L),
+                ofNodes.isEmpty() ? NO_NODES : ofNodes.keySet().toArray(String[]::new),
+                ofNodes.isEmpty()
+                        ? NO_HASHES
+                        : ofNodes.values().stream().mapToLong(Holding::hash).toArray());
+    }
+
+    /** @param sign 1 adds an instance to the hashes of its bucket, -1 takes it out */
+    private void count(InstanceId id, Counted instance, int sign) {
+        int bucket = Buckets.of(id);
+        List<String> homes = shares.homes(id);
+        instance.actual(id).map(Shares::inBucket).ifPresent(hash -> {
             for (int rank = 0; rank < homes.size(); rank++) {
-                add(actual, new Ranked(homes.get(rank), rank), bucket, hash);
+                add(actual, new Ranked(homes.get(rank), rank), bucket, sign * hash);
             }
         });
-        int rank = homes.indexOf(self);
-        if (held.home() && rank >= 0) {
-            shares.expected(held)
-                    .forEach(
-                            (node, holding) -> add(expected, new Ranked(node, rank), bucket, Shares.inBucket(holding)));
+        for (int i = 0; i < instance.nodes().length; i++) {
+            long hash = Shares.inBucket(instance.expected(id, i, homes));
+            add(expected, new Ranked(instance.nodes()[i], homes.indexOf(self)), bucket, sign * hash);
         }
-        if (!shares.isInPlace(self, held)) {
-            misplaced.set(bucket);
-        }
+        misplaced[bucket] += instance.isInPlace() ? 0 : sign;
+    }
+
+    /** What {@link #expected(String, int, int)} is the hash of. */
+    public List<Holding> expectedHoldings(String node, int rank, int bucket) {
+        List<Holding> holdings = new ArrayList<>();
+        counted.get(bucket).forEach((id, instance) -> {
+            int place = Arrays.asList(instance.nodes()).indexOf(node);
+            if (place >= 0 && shares.isHome(self, rank, id)) {
+                holdings.add(instance.expected(id, place, shares.homes(id)));
+            }
+        });
+        return holdings;
+    }
+
+    /** What {@link #actual(String, int, int)} is the hash of. */
+    public List<Holding> actualHoldings(String home, int rank, int bucket) {
+        List<Holding> holdings = new ArrayList<>();
+        counted.get(bucket).forEach((id, instance) -> {
+            if (shares.isHome(home, rank, id)) {
+                instance.actual(id).ifPresent(holdings::add);
+            }
+        });
+        return holdings;
     }
 
     private static void add(Map<Ranked, long[]> digests, Ranked of, int bucket, long hash) {
@@ -94,6 +182,6 @@ public final class Digests {
 
     /** Whether this node holds something in a bucket that it should not, or lacks the record of something there. */
     public boolean hasMisplaced(int bucket) {
-        return misplaced.get(bucket);
+        return misplaced[bucket] > 0;
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,13 @@ final class Holdings {
     }
 
     private void changed(StoredInstance stored) {
-        changesByBucket[Buckets.of(stored.id())]++;
+        stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
+    }
+
+    /** As {@link RegistrationStore#forEachVersion}. */
+    void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
+        instances.forEach(
+                bucket, stored -> visitor.accept(stored.id(), stored.changedAt() + operatorStatuses.lapses()));
     }
 
     void doubtAll() {

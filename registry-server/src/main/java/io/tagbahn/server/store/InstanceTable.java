@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Instances by id, in buckets that are the same on all nodes, so that nodes can compare bucket by bucket. */
@@ -46,6 +47,10 @@ final class InstanceTable {
 
     int size() {
         return size;
+    }
+
+    void forEach(int bucket, Consumer<StoredInstance> visitor) {
+        buckets.get(bucket).values().forEach(visitor);
     }
 
     /** A copy of a bucket, in the order of ids. */

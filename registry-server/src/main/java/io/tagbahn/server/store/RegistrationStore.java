@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -505,6 +506,16 @@ public final class RegistrationStore {
     /** Grows whenever something changes that is {@linkplain Held held} in a bucket, but what is left of leases; for the writer. */
     public long version(int bucket) {
         return holdings.version(bucket);
+    }
+
+    /** Hands over the instances of a bucket, each with what {@link #version} is for all of them; for the writer. */
+    public void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
+        holdings.forEachVersion(bucket, visitor);
+    }
+
+    /** Whether anything is held of an instance; for the writer. */
+    public boolean holds(InstanceId id) {
+        return holdings.find(id) != null;
     }
 
     /** Entries that are held of an instance; for the writer. */

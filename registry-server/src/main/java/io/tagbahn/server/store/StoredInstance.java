@@ -37,6 +37,9 @@ final class StoredInstance implements Posting {
     /** Of the replacement that it goes back to. */
     private long origin;
 
+    /** The count of changes in its bucket at its own last one. */
+    private long changedAt;
+
     private long expiresNanos;
     /** When {@link Leases} looks at the lease next; never later than its end. */
     private long dueNanos;
@@ -139,6 +142,14 @@ final class StoredInstance implements Posting {
 
     void origin(long newOrigin) {
         origin = newOrigin;
+    }
+
+    long changedAt() {
+        return changedAt;
+    }
+
+    void changedAt(long change) {
+        changedAt = change;
     }
 
     int leaseMillis() {

@@ -84,12 +84,18 @@ class DemandsTest {
                 "<http://example.org/works#Novel> a <http://example.org/works#Book>",
                 "<http://example.org/works#Work> a <http://example.org/works#Novel>",
                 "<http://www.w3.org/2002/07/owl#Thing> a <http://example.org/works#Book>",
-                "<http://example.org/works#Novel> <http://example.org/works#paidFor> \"5\"",
-                "svc"
+                "<http://example.org/works#Novel> <http://example.org/works#paidFor> \"5\""
             })
     void tokenForAConceptRegistersWhatLiesUnderIt(String tag) {
         register(BOOKS, "svc", tag);
-        assertThat(Demands.mayRead(BOOKS, tag, () -> CLOSURE)).isEqualTo(!tag.equals("svc"));
+        assertThat(Demands.mayRead(BOOKS, tag, () -> CLOSURE)).isTrue();
+    }
+
+    @Test
+    void ownNameGoesWithATagOfTheConceptButNotInItsPlace() {
+        register(BOOKS, "svc", "svc", NS + "Novel");
+        assertThat(Demands.mayRead(BOOKS, "svc", () -> CLOSURE)).isFalse();
+        assertThatThrownBy(() -> register(BOOKS, "svc", "svc")).hasMessageContaining("'svc' without a tag");
     }
 
     @ParameterizedTest

@@ -92,19 +92,23 @@ class DigestsTest {
             Optional<Held> held = store.held(instance.id(), now);
             for (int rank = 0; rank < 3; rank++) {
                 for (String node : NODES) {
-                    long actual = shares.isHome(node, rank, instance.id())
-                            ? hash(held.flatMap(is -> shares.actual("self", is)))
-                            : 0;
-                    long expected = shares.isHome("self", rank, instance.id())
-                            ? hash(held.filter(Held::home)
-                                    .map(is -> shares.expected(is).get(node)))
-                            : 0;
+                    Optional<Holding> actual = shares.isHome(node, rank, instance.id())
+                            ? held.flatMap(is -> shares.actual("self", is))
+                            : Optional.empty();
+                    Optional<Holding> expected = shares.isHome("self", rank, instance.id())
+                            ? held.filter(Held::home)
+                                    .map(is -> shares.expected(is).get(node))
+                            : Optional.empty();
+                    assertThat(digests.actualHoldings(node, rank, bucket))
+                            .isEqualTo(actual.stream().toList());
+                    assertThat(digests.expectedHoldings(node, rank, bucket))
+                            .isEqualTo(expected.stream().toList());
                     assertThat(digests.actual(node, rank, bucket))
                             .as("step %d", step)
-                            .isEqualTo(actual);
+                            .isEqualTo(hash(actual));
                     assertThat(digests.expected(node, rank, bucket))
                             .as("step %d", step)
-                            .isEqualTo(expected);
+                            .isEqualTo(hash(expected));
                 }
             }
             assertThat(digests.hasMisplaced(bucket))
@@ -136,6 +140,35 @@ class DigestsTest {
                 () -> store.releasePosted(id, now),
                 () -> store.tick(now));
         return writes.get(random.nextInt(writes.size()));
+    }
+
+    @Test
+    void writesHaveNoEntryOfTheirNeighboursReadAgain() {
+        int bucket = Buckets.of(instance(1).id());
+        List<Instance> neighbours = IntStream.iterate(1, i -> i + 1)
+                .mapToObj(DigestsTest::instance)
+                .filter(each -> Buckets.of(each.id()) == bucket)
+                .limit(20)
+                .toList();
+        List<String> many = IntStream.range(1_000, 2_000).mapToObj(i -> "t" + i).toList();
+        neighbours.forEach(
+                each -> store.apply(new Change.RecordCopy(each, many, 1, 9_000, 9_000, Word.NONE, 0), at(0)));
+        digests.refresh(store, bucket, at(0));
+        entriesRead = 0;
+
+        store.apply(new Change.RecordCopy(neighbours.get(0), List.of("s"), 2, 9_000, 9_000, Word.NONE, 0), at(1));
+        store.apply(new Change.Removal(neighbours.get(1).id(), 1, false), at(1));
+        digests.refresh(store, bucket, at(1));
+
+        assertThat(entriesRead).isLessThan(10);
+        Digests anew = new Digests("self", shares);
+        anew.refresh(store, bucket, at(1));
+        for (int rank = 0; rank < 3; rank++) {
+            for (String node : NODES) {
+                assertThat(digests.actual(node, rank, bucket)).isEqualTo(anew.actual(node, rank, bucket));
+                assertThat(digests.expected(node, rank, bucket)).isEqualTo(anew.expected(node, rank, bucket));
+            }
+        }
     }
 
     @Test
