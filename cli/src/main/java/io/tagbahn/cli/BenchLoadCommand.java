@@ -240,6 +240,7 @@ final class BenchLoadCommand implements Callable<Integer> {
         document.addProperty("p999Micros", Figure.rounded(row.micros(99.9)));
         document.addProperty("p9999Micros", Figure.rounded(row.micros(99.99)));
         document.addProperty("maxMicros", Figure.rounded(row.micros(100)));
+        document.addProperty("echoP99Micros", Figure.rounded(row.echoMicros(99)));
         document.addProperty("errors", row.outcome().failures());
         row.nodes().ifPresent(use -> {
             document.addProperty("cpuMicrosPerCall", Figure.rounded(use.cpuMicrosPerCall()));

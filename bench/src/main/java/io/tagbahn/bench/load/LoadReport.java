@@ -30,6 +30,7 @@ public final class LoadReport implements Report {
             "p999Micros",
             "p9999Micros",
             "maxMicros",
+            "echoP99Micros",
             "errors",
             "cpuMicrosPerCall",
             "heapMiB",
@@ -63,6 +64,7 @@ public final class LoadReport implements Report {
                     Figure.of(row.micros(99.9)),
                     Figure.of(row.micros(99.99)),
                     Figure.of(row.micros(100)),
+                    Figure.of(row.echoMicros(99)),
                     Long.toString(row.outcome().failures())));
             texts.addAll(row.nodes()
                     .map(use -> List.of(

@@ -50,6 +50,11 @@ public record LoadRow(
         return outcome.latencyNanos().getValueAtPercentile(percentile) / 1e3;
     }
 
+    /** The same of the echo, under the same load: what is the machine's and not the nodes'. */
+    public double echoMicros(double percentile) {
+        return echo.latencyNanos().getValueAtPercentile(percentile) / 1e3;
+    }
+
     LoadRow asKnee() {
         return new LoadRow(
                 mix, tagsPerCall, connections, inFlight, ratePerSecond, outcome, echo, rawEchoPerSecond, nodes, true);
