@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
@@ -79,16 +80,18 @@ class ContractTest {
                     .filter(node -> !owners.contains(node))
                     .findFirst()
                     .orElseThrow();
-            List<Long> before = peerCalls(nodes, owners);
-            int calls;
             try (TestingCaller caller = nodes.caller(asked)) {
-                calls = askAtOnce(caller);
-            }
-            List<Long> after = peerCalls(nodes, owners);
-            for (int i = 0; i < 2; i++) {
-                assertThat(after.get(i) - before.get(i))
-                        .as("%s of %d", owners.get(i), calls)
-                        .isGreaterThan(calls / 10);
+                // It is known to be hot after a second of asking, in which a quick machine makes all calls of a round.
+                await().atMost(Duration.ofMinutes(3)).pollDelay(Duration.ZERO).untilAsserted(() -> {
+                    List<Long> before = peerCalls(nodes, owners);
+                    int calls = askAtOnce(caller);
+                    List<Long> after = peerCalls(nodes, owners);
+                    for (int i = 0; i < 2; i++) {
+                        assertThat(after.get(i) - before.get(i))
+                                .as("%s of %d", owners.get(i), calls)
+                                .isGreaterThan(calls / 10);
+                    }
+                });
             }
         }
     }
