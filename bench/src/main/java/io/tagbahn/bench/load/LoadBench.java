@@ -96,8 +96,8 @@ public final class LoadBench implements AutoCloseable {
                 RpcClient client = RpcClient.create(
                         loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1))) {
             progress.accept("registering " + catalogue.tags() + " tags");
-            catalogue.register(client);
             try {
+                catalogue.register(client);
                 for (Mix mix : plan.mixes()) {
                     rows.addAll(measure(mix));
                 }
