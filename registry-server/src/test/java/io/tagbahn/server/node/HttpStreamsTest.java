@@ -37,6 +37,8 @@ final class HttpStreamsTest {
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", folder.toString(),
                 "node.drain", "3s",
+                // Else a slow machine turns some of many readers away, and these don't come back.
+                "admission.mode", "observe",
                 "http.stalled-timeout", "2s")));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
@@ -136,6 +138,36 @@ final class HttpStreamsTest {
         register("c", "s");
         try (Reader reader = new Reader("/v1/watch?tag=s", last)) {
             assertThat(instances(reader.next("change"))).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void readersOfTheSameWaitAsOneAndHearAllWhoeverOfThemLeaves() throws IOException {
+        register("a", "s");
+        List<Reader> readers = new ArrayList<>();
+        try (Reader other = new Reader("/v1/watch?tag=t", "")) {
+            other.next("change");
+            for (int i = 0; i < 30; i++) {
+                readers.add(new Reader("/v1/watch?tag=s", ""));
+                assertThat(instances(readers.get(i).next("change"))).isEqualTo(1);
+            }
+            // One for each question on each loop, of which there are few.
+            await().untilAsserted(
+                            () -> assertThat(web.get("/metrics").response().body())
+                                    .containsPattern("\ntagbahn_watch_readers [2-9]\\.0\n"));
+            for (Reader first : readers.subList(0, 20)) {
+                first.close();
+            }
+            register("b", "s");
+            for (Reader left : readers.subList(20, 30)) {
+                assertThat(instances(left.next("change"))).isEqualTo(2);
+            }
+            register("c", "t");
+            assertThat(other.next("change")).contains("\"c\"").doesNotContain("\"b\"");
+        } finally {
+            for (Reader reader : readers) {
+                reader.close();
+            }
         }
     }
 

@@ -12,9 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of events to one reader, in the form of the HTML standard (section 9.2, server-sent events).
@@ -22,25 +19,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The next event is asked for when the reader has taken the one before: a slow reader misses what comes and goes
  * meanwhile, and costs no more memory than one event. Belongs to the loop of its connection.
  */
-// The channel reports what fails through its handlers: the futures that its methods answer say nothing new.
-@SuppressWarnings("FutureReturnValueIgnored")
-final class EventStream {
-
-    /** How often a reader hears that the stream goes on. */
-    static final Duration HEARTBEAT = Duration.ofSeconds(15);
-
-    /** At least so far apart are two events of a stream: what changes faster is merged. */
-    static final Duration PAUSE = Duration.ofMillis(50);
+final class EventStream implements StreamWaits.Waiter {
 
     private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Channel channel;
     private final Events events;
     private final SharedEvents shared;
-    private final StreamTurns turns;
+    private final StreamWaits waits;
     private final Sink sink;
-    private Optional<String> token = Optional.empty();
-    private boolean asking;
+    private String token = "";
+    /** Until the next event has been sent; the first is asked for before the stream is made. */
+    private boolean waiting = true;
+
     private boolean ended;
 
     /** Where a stream goes. */
@@ -51,75 +42,47 @@ final class EventStream {
         void end();
     }
 
-    /** @param turns of the loop of the channel */
-    EventStream(Channel channel, Events events, SharedEvents shared, StreamTurns turns, Sink sink) {
+    /** @param waits of the loop of the channel */
+    EventStream(Channel channel, Events events, SharedEvents shared, StreamWaits waits, Sink sink) {
         this.channel = channel;
         this.events = events;
         this.shared = shared;
-        this.turns = turns;
+        this.waits = waits;
         this.sink = sink;
-    }
-
-    /** Sends the first event, which was asked for already, and goes on. */
-    void begin(Event first) {
-        take(first);
     }
 
     /** Goes on if it has waited for its reader. */
     void goOn() {
-        if (!ended && !asking && channel.isWritable()) {
-            ask();
+        if (!ended && !waiting && channel.isWritable()) {
+            waiting = true;
+            waits.add(events, token, this);
         }
     }
 
-    private void ask() {
-        asking = true;
-        CompletionStage<Event> next;
-        try {
-            next = events.next(token, HEARTBEAT);
-        } catch (RegistryException e) {
-            fail(e);
-            return;
-        }
-        next.whenComplete((event, error) -> turns.add(() -> arrived(event, error)));
-    }
-
-    private void arrived(@Nullable Event event, @Nullable Throwable error) {
+    @Override
+    public void arrived(Event event) {
         if (ended) {
             return;
         }
-        if (event == null) {
-            fail(error == null ? new NullPointerException("no event") : error);
+        token = event.token();
+        Optional<Events.Data> data = event.data();
+        ByteBuf bytes;
+        try {
+            bytes = data.isPresent() ? shared.bytes(event, data.get()) : Unpooled.wrappedBuffer(COMMENT);
+        } catch (RuntimeException e) {
+            failed(e);
             return;
         }
-        take(event);
-    }
-
-    private void take(Event event) {
-        token = Optional.of(event.token());
-        asking = true;
-        Optional<Events.Data> data = event.data();
-        if (data.isEmpty()) {
-            sink.send(Unpooled.wrappedBuffer(COMMENT), false);
-        } else {
-            ByteBuf bytes;
-            try {
-                bytes = shared.bytes(event, data.get());
-            } catch (RuntimeException e) {
-                fail(e);
-                return;
-            }
-            sink.send(bytes, true);
-        }
-        channel.eventLoop().schedule(() -> turns.add(this::resume), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void resume() {
-        asking = false;
+        sink.send(bytes, data.isPresent());
+        waiting = false;
         goOn();
     }
 
-    private void fail(Throwable failure) {
+    @Override
+    public void failed(Throwable failure) {
+        if (ended) {
+            return;
+        }
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         Problems.Problem problem = cause instanceof RegistryException error ? Problems.of(error) : Problems.failed();
@@ -137,7 +100,7 @@ final class EventStream {
     /** Ends it in order; the reader may come back with its last token, here or elsewhere. */
     void end() {
         if (!ended) {
-            ended = true;
+            abandon();
             sink.end();
         }
     }
@@ -145,5 +108,6 @@ final class EventStream {
     /** The reader is gone. */
     void abandon() {
         ended = true;
+        waits.remove(events, token, this);
     }
 }

@@ -5,18 +5,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Where the events of a stream come from: asked for the next one when the reader has taken the one before. */
-@FunctionalInterface
-interface Events {
+/**
+ * Where the events of a stream come from: asked for the next one when the reader has taken the one before.
+ *
+ * @param question equal where streams may be told the same: what is asked for, and with which credentials
+ */
+record Events(Object question, Source source) {
 
-    /**
-     * Waits for what comes behind a token.
-     *
-     * @param token of the event before; that of the first one is the reader's, if it has any
-     * @param wait how long at most
-     * @return fails with {@link io.tagbahn.model.RegistryException} where the stream is at its end
-     */
-    CompletionStage<Event> next(Optional<String> token, Duration wait);
+    /** Answers a question. */
+    @FunctionalInterface
+    interface Source {
+        /**
+         * Waits for what comes behind a token.
+         *
+         * @param token of the event before; that of the first one is the reader's, if it has any
+         * @param wait how long at most
+         * @return fails with {@link io.tagbahn.model.RegistryException} where the stream is at its end
+         */
+        CompletionStage<Event> next(Optional<String> token, Duration wait);
+    }
 
     /**
      * What has come.

@@ -260,6 +260,7 @@ final class Exchange {
             // Asked for once without waiting: what is wrong with the question is told with a status of its own.
             return streaming
                     .events()
+                    .source()
                     .next(call.token(), Duration.ZERO)
                     .thenApply(first -> new Outcome.Streaming(streaming.events(), first));
         }

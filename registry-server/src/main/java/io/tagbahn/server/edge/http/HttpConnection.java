@@ -359,13 +359,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         channel.write(head);
         state = State.STREAMING;
         EventStream begins = new EventStream(
-                channel, streaming.events(), shared.events, shared.turns(channel.eventLoop()), new Sink());
+                channel, streaming.events(), shared.events, shared.waits(channel.eventLoop()), new Sink());
         stream = begins;
         shared.counters.streams.incrementAndGet();
         if (of.isHead() || draining) {
             begins.end();
         } else {
-            begins.begin(streaming.first());
+            begins.arrived(streaming.first());
         }
         flush();
     }

@@ -45,7 +45,7 @@ final class HttpShared {
     final SharedEvents events = new SharedEvents(ByteBufAllocator.DEFAULT);
 
     private final FastThreadLocal<@Nullable Optional<FrontDoor.LoopDoor>> doors = new FastThreadLocal<>();
-    private final FastThreadLocal<@Nullable StreamTurns> turns = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable StreamWaits> waits = new FastThreadLocal<>();
     private final InstantSource clock;
     private volatile Dated date = new Dated(-1, "");
     private final Object logLock = new Object();
@@ -82,12 +82,13 @@ final class HttpShared {
         return door;
     }
 
-    /** The turns of the loop, on whose thread this runs. */
-    StreamTurns turns(EventLoop loop) {
-        StreamTurns ofLoop = turns.get();
+    /** The streams that wait on the loop, on whose thread this runs. */
+    StreamWaits waits(EventLoop loop) {
+        StreamWaits ofLoop = waits.get();
         if (ofLoop == null) {
-            ofLoop = new StreamTurns(loop, ticker, failure -> logFailure("a stream of events", failure));
-            turns.set(ofLoop);
+            ofLoop = new StreamWaits(
+                    loop, new StreamTurns(loop, ticker, failure -> logFailure("a stream of events", failure)));
+            waits.set(ofLoop);
         }
         return ofLoop;
     }

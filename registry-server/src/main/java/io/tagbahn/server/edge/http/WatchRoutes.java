@@ -10,7 +10,9 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.WatchService;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -67,15 +69,16 @@ final class WatchRoutes {
 
     private static CompletionStage<Reply> told(HttpCall call, Question question, boolean explained) {
         if (call.wantsEvents()) {
-            CallContext lasting = lasting(call.context());
-            return CompletableFuture.completedFuture(new Reply.Stream((token, wait) -> question.ask(
-                            token, Optional.of(wait), lasting)
-                    .thenApply(told -> new Events.Event(
-                            told.token(),
-                            isChange(told)
-                                    ? Optional.of(new Events.Data(
-                                            new Written(told, explained), json -> write(json, told, explained)))
-                                    : Optional.empty()))));
+            CallContext lasting = lasting(call);
+            return stream(
+                    call,
+                    (token, wait) -> question.ask(token, Optional.of(wait), lasting)
+                            .thenApply(told -> new Events.Event(
+                                    told.token(),
+                                    isChange(told)
+                                            ? Optional.of(new Events.Data(
+                                                    new Written(told, explained), json -> write(json, told, explained)))
+                                            : Optional.empty())));
         }
         return question.ask(call.token(), call.millis("waitMillis"), call.context())
                 .thenApply(told -> Reply.json(json -> write(json, told, explained)));
@@ -103,14 +106,18 @@ final class WatchRoutes {
     }
 
     /** The context of each question that a stream asks: the deadline of its request says nothing of the stream's end. */
-    private static CallContext lasting(CallContext context) {
-        return new CallContext(
-                Optional.empty(),
-                context.criticality(),
-                context.caller(),
-                context.traceParent(),
-                context.token(),
-                context.attempt());
+    private static CallContext lasting(HttpCall call) {
+        return CallContext.NONE.withToken(call.context().token());
+    }
+
+    /** All that decides on what a stream is told behind an event. */
+    private record Asked(String path, Map<String, List<String>> parameters, CallContext context) {}
+
+    private static CompletionStage<Reply> stream(HttpCall call, Events.Source source) {
+        Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
+        parameters.remove("token"); // where it began
+        Asked asked = new Asked(call.request().path(), parameters, lasting(call));
+        return CompletableFuture.completedFuture(new Reply.Stream(new Events(asked, source)));
     }
 
     // ------------------------------------------------------------ catalogue
@@ -118,14 +125,15 @@ final class WatchRoutes {
     private CompletionStage<Reply> catalog(HttpCall call) {
         OptionalInt limit = call.integer("limit");
         if (call.wantsEvents()) {
-            CallContext lasting = lasting(call.context());
-            return CompletableFuture.completedFuture(new Reply.Stream((token, wait) -> watches.catalog(
-                            token, limit, Optional.of(wait), lasting)
-                    .thenApply(page -> new Events.Event(
-                            page.token(),
-                            page.added().isEmpty() && page.removed().isEmpty() && !page.reset()
-                                    ? Optional.empty()
-                                    : Optional.of(new Events.Data(page, json -> write(json, page)))))));
+            CallContext lasting = lasting(call);
+            return stream(
+                    call,
+                    (token, wait) -> watches.catalog(token, limit, Optional.of(wait), lasting)
+                            .thenApply(page -> new Events.Event(
+                                    page.token(),
+                                    page.added().isEmpty() && page.removed().isEmpty() && !page.reset()
+                                            ? Optional.empty()
+                                            : Optional.of(new Events.Data(page, json -> write(json, page))))));
         }
         return watches.catalog(call.token(), limit, call.millis("waitMillis"), call.context())
                 .thenApply(page -> Reply.json(json -> write(json, page)));
