@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What each kind of call asks of its caller.
@@ -25,6 +27,9 @@ import java.util.function.Supplier;
 public final class Demands {
 
     private static final int SHOWN_CHARS_MAX = 200;
+
+    /** {@code serviceName/host:port}, as {@link io.tagbahn.model.InstanceId#of} makes it. */
+    private static final Pattern USUAL_ID = Pattern.compile("(.+)/[^/]+:\\d{1,5}");
 
     /** Of any token that holds: what clients need to find their way about the nodes. */
     public static final Demand ANY_TOKEN = (caller, closure) -> {
@@ -106,7 +111,7 @@ public final class Demands {
             }
             Reach reach = new Reach(caller.limits(), closure.get());
             for (int i = 0; i < tags.size(); i++) {
-                if (!reach.holds(Tag.parse(tags.get(i)))) {
+                if (!reach.reads(Tag.parse(tags.get(i)))) {
                     throw caller.refusal("may not read " + field + "[" + i + "] " + shown(tags.get(i))
                             + ": it is limited" + of(caller.limits()));
                 }
@@ -139,9 +144,11 @@ public final class Demands {
         return (caller, closure) -> {
             caller.need(Scope.REGISTER);
             if (!caller.isUnlimited()) {
-                outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
-                    throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
-                });
+                outside(caller, instance, tags, areAll, closure)
+                        .or(() -> foreignId(caller, instance))
+                        .ifPresent(what -> {
+                            throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
+                        });
             }
         };
     }
@@ -182,9 +189,8 @@ public final class Demands {
             return Optional.of("'" + shown(name) + "', which is a tag as well");
         }
         for (Tag tag : tags) {
-            boolean isName = tag instanceof ServiceName;
-            boolean isLimited = isName ? !limits.isNone() : limits.isOfTags();
-            if (isLimited && !tag.equals(instance.serviceName()) && !reach.holds(tag)) {
+            boolean isWithin = limits.isOfTags() ? reach.holds(tag) : !Reach.isLikeAName(tag) || reach.reads(tag);
+            if (!isWithin && !tag.equals(instance.serviceName())) {
                 return Optional.of(shown(tag.spelling()));
             }
         }
@@ -193,12 +199,26 @@ public final class Demands {
         return isAnchored || !areAll ? Optional.empty() : Optional.of("'" + shown(name) + "' without a tag");
     }
 
-    /** Whether a caller may see an entry, under one of its tags or names, in a listing. */
-    public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
-        return caller.isUnlimited() || new Reach(caller.limits(), closure.get()).holds(Tag.parse(entry));
+    /**
+     * The id of an instance, for people, where it is one that instances of another service get by themselves. Statuses and
+     * generations outlive an instance: whoever took such an id could keep its service out.
+     */
+    private static Optional<String> foreignId(Principal caller, Instance instance) {
+        Matcher usual = USUAL_ID.matcher(instance.id().value());
+        boolean isForeign =
+                caller.limits().isOfNames() && usual.matches() && !Reach.holdsName(caller.limits(), usual.group(1));
+        return isForeign
+                ? Optional.of("the id '" + instance.id() + "', which is of another service")
+                : Optional.empty();
     }
 
-    private static String of(TokenLimits limits) {
+    /** Whether a caller may see an entry, under one of its tags or names, in a listing. */
+    public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
+        return caller.isUnlimited() || new Reach(caller.limits(), closure.get()).reads(Tag.parse(entry));
+    }
+
+    /** What follows the word "limited", for people. */
+    public static String of(TokenLimits limits) {
         StringBuilder text = new StringBuilder();
         add(text, " to names", limits.names());
         add(text, " to names that begin with", limits.namePrefixes());

@@ -6,7 +6,6 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.model.Term;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
 
@@ -21,6 +20,8 @@ final class Reach {
 
     /** Above everything, whatever ontologies say. */
     private static final Iri ANYTHING = new Iri("http://www.w3.org/2002/07/owl#Thing");
+
+    private static final String URN = "urn:";
 
     private final TokenLimits limits;
     private final Closure closure;
@@ -42,8 +43,22 @@ final class Reach {
             return holdsTerm(iri);
         }
         Statement statement = (Statement) tag;
-        return beginsOne(statement.spelling())
-                || holdsStatement(statement.subject(), statement.predicate(), statement.object());
+        return holdsStatement(statement);
+    }
+
+    /** Whether a tag may be looked up: as a name too, where it is one with a colon. */
+    boolean reads(Tag tag) {
+        return holds(tag)
+                || limits.names().contains(tag.spelling())
+                || (isLikeAName(tag) && holdsName(limits, tag.spelling()));
+    }
+
+    /** Whether it is a plain name, or an IRI by nothing but a colon, as {@code payments:v1} is. */
+    static boolean isLikeAName(Tag tag) {
+        return tag instanceof ServiceName
+                || (tag instanceof Iri iri
+                        && !iri.value().contains("://")
+                        && !iri.value().regionMatches(true, 0, URN, 0, URN.length()));
     }
 
     /** Whether all that a query may find is among what the limits name. */
@@ -55,15 +70,22 @@ final class Reach {
         return shape.subject().filter(this::holdsTerm).isPresent();
     }
 
-    private boolean holdsStatement(Iri subject, Iri predicate, Term object) {
-        if (predicate.equals(Statement.RDF_TYPE) && object instanceof Iri concept) {
-            return holdsTerm(concept)
-                    && (holdsTerm(subject) || subject.equals(ANYTHING) || closure.isUnder(concept, subject));
+    /** A prefix of its spelling stands for its subject; for its object only where it reaches into that. */
+    private boolean holdsStatement(Statement statement) {
+        String spelling = statement.spelling();
+        Iri subject = statement.subject();
+        boolean holdsSubject = beginsOne(spelling) || holdsTerm(subject);
+        if (!(statement.object() instanceof Iri object)) {
+            return holdsSubject;
         }
-        if (!holdsTerm(subject)) {
-            return false;
+        int objectAt = spelling.lastIndexOf('<') + 1;
+        boolean holdsObject = holdsTerm(object)
+                || limits.tagPrefixes().stream()
+                        .anyMatch(prefix -> prefix.length() > objectAt && spelling.startsWith(prefix));
+        if (statement.predicate().equals(Statement.RDF_TYPE)) {
+            return holdsObject && (holdsSubject || subject.equals(ANYTHING) || closure.isUnder(object, subject));
         }
-        return !(object instanceof Iri iri) || !closure.answersExchanged(predicate) || holdsTerm(iri);
+        return holdsSubject && (holdsObject || !closure.answersExchanged(statement.predicate()));
     }
 
     private boolean holdsTerm(Iri term) {

@@ -53,8 +53,8 @@ record ClusterEntry(
     private static final String PEERS = "peers";
 
     private static final String NO_PART =
-            "it listens to more than the loopback, and messages between nodes would go unencrypted. Give it keys"
-                    + " (cluster.keys-dir; 'tagbahn keys init' makes them), or set cluster.plain=true where nobody else"
+            "it wants tokens or listens to more than the loopback, and its port for nodes would be open to all. Give it"
+                    + " keys (cluster.keys-dir; 'tagbahn keys init' makes them), or set cluster.plain=true where nobody else"
                     + " reaches its port for nodes";
 
     /** Calls that may wait for one other node. */
@@ -133,7 +133,8 @@ record ClusterEntry(
 
     private Membership membership(Optional<Node.Joining> joining) {
         NodeConfig config = basis.config();
-        if (joining.isEmpty() && !MemberPort.isAllowed(config)) {
+        if (joining.isEmpty()
+                && !MemberPort.isAllowed(config, basis.access().access().mode())) {
             log.warn("no other node can join this one: {}", NO_PART);
             joined.takesNoPart(NO_PART);
             return Membership.alone(self(advertised));

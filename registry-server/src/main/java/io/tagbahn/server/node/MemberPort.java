@@ -8,6 +8,7 @@ import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.cluster.ClusterMember;
 import io.tagbahn.server.edge.peer.GossipClient;
 import io.tagbahn.server.gossip.Gossip;
@@ -67,21 +68,23 @@ final class MemberPort implements AutoCloseable {
     /**
      * Whether the port may be opened: what goes through it is encrypted, or need not be.
      *
+     * @param mode of the ports for clients: who reaches this port can give himself a token, on the loopback too
      * @throws InvalidConfig where it may not, and the node is to join others
      */
-    static boolean isAllowed(NodeConfig config) {
+    static boolean isAllowed(NodeConfig config, AccessMode mode) {
         InetAddress address = listen(config).socketAddress().getAddress();
         if (config.joining().keys().isPresent()
                 || config.joining().plain()
-                || (address != null && address.isLoopbackAddress())) {
+                || (address != null && address.isLoopbackAddress() && mode == AccessMode.OPEN)) {
             return true;
         }
         if (!config.joining().seeds().isEmpty()) {
             throw new InvalidConfig(
                     "cluster.plain",
                     "false",
-                    "a node that listens to more than the loopback joins others only with keys (cluster.keys-dir), or"
-                            + " where messages between nodes may go unencrypted (cluster.plain=true)");
+                    "a node that wants tokens, or listens to more than the loopback, joins others only with keys"
+                            + " (cluster.keys-dir), or where messages between nodes may go unencrypted"
+                            + " (cluster.plain=true)");
         }
         return false;
     }

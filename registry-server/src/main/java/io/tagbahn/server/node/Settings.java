@@ -80,7 +80,7 @@ final class Settings {
                     "false",
                     "`true` where nodes may talk to each other unencrypted beyond the loopback, as in a network of their"
                             + " own: whoever reaches that port can then change what the cluster knows. Otherwise a node"
-                            + " that listens to more than the loopback and has no keys takes no part in a cluster."),
+                            + " without keys that wants tokens, or listens to more than the loopback, takes no part in a cluster."),
             Setting.count(
                     "cluster.connections",
                     4_096,

@@ -240,11 +240,13 @@ public final class RegistryService {
                     if (text.chars().anyMatch(Character::isISOControl)) {
                         throw new InvalidArgument("reason", "holds a control character");
                     }
-                    return touching(
-                            caller,
-                            id,
-                            deadlineNanos,
-                            known -> cluster.get().coordinator().setStatus(id, status, text, deadlineNanos));
+                    return touching(caller, id, deadlineNanos, known -> {
+                        // A word outlives its instance, and nothing tells then whose that was.
+                        if (known.isEmpty() && !caller.isUnlimited()) {
+                            throw new NotFound("instance " + id + " is not registered");
+                        }
+                        return cluster.get().coordinator().setStatus(id, status, text, deadlineNanos);
+                    });
                 })
                 .whenComplete((nothing, error) -> operatorWords.incrementAndGet());
         Map<String, String> what = new LinkedHashMap<>();

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
@@ -133,6 +135,36 @@ class DemandsTest {
         for (String name : List.of("tills", "til", "xshop-1", "payments")) {
             assertThatThrownBy(() -> register(SHOP, name)).isInstanceOf(Unauthorized.class);
             assertThatThrownBy(() -> register(SHOP, "till", name)).isInstanceOf(Unauthorized.class);
+        }
+    }
+
+    @Test
+    void nameWithAColonIsANameThoughItIsWrittenLikeAnIri() {
+        register(SHOP, "shop-1:v1", "shop-2:v1", "urn:isbn:1");
+        assertThatThrownBy(() -> register(SHOP, "till", "payments:v1")).isInstanceOf(Unauthorized.class);
+        Demands.readTags("serviceTags", List.of("shop-1:v1")).check(SHOP, () -> CLOSURE);
+        assertThat(Demands.mayRead(SHOP, "shop-1:v1", () -> CLOSURE)).isTrue();
+        assertThat(Demands.mayRead(SHOP, "payments:v1", () -> CLOSURE)).isFalse();
+    }
+
+    @Test
+    void idThatAnotherServiceGetsByItselfIsNotTaken() {
+        Instance till = Instance.of(new ServiceName("till"), HostPort.parse("10.0.0.1:80"));
+        for (String id : List.of("shop-1/10.0.0.1:80", "payments/1", "10.0.0.1:80")) {
+            Demands.register(till.withId(new InstanceId(id)), List.of()).check(SHOP, () -> CLOSURE);
+        }
+        Demand foreign = Demands.register(till.withId(new InstanceId("payments/10.0.0.1:80")), List.of());
+        assertThatThrownBy(() -> foreign.check(SHOP, () -> CLOSURE)).isInstanceOf(Unauthorized.class);
+    }
+
+    @Test
+    void prefixOfStatementsAdvertisesNoConceptThatItDoesNotSpell() {
+        String typed = "<http://typed/x> <" + Statement.RDF_TYPE.value() + "> <" + NS;
+        Principal shop = limited(new TokenLimits(List.of(), List.of(), List.of("<http://shop/", typed), List.of()));
+        register(shop, "svc", "<http://shop/x> <http://p/q> <" + NS + "Payment>", typed + "Book>");
+        for (String predicate : List.of("a", "<" + NS + "pays>")) {
+            assertThatThrownBy(() -> register(shop, "svc", "<http://shop/x> " + predicate + " <" + NS + "Payment>"))
+                    .isInstanceOf(Unauthorized.class);
         }
     }
 

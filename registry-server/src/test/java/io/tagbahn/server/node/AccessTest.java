@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
@@ -58,7 +59,7 @@ class AccessTest {
             @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .
             :Book rdfs:subClassOf :Work . :Novel rdfs:subClassOf :Book . :Payment rdfs:subClassOf :Money .
             """;
-    private static final Map<String, String> TOKENS = Map.of("access.mode", "tokens");
+    private static final Map<String, String> TOKENS = Map.of("access.mode", "tokens", "cluster.plain", "true");
 
     @TempDir
     private Path folder;
@@ -416,6 +417,30 @@ class AccessTest {
                                 .setGeneration(ahead - 1_000)))
                 .as("without limits as ever")
                 .isInstanceOf(StaleGeneration.class);
+    }
+
+    @Test
+    void wordOnAnInstanceThatIsGoneIsNotChangedByALimitedToken() {
+        Node node = node("a");
+        AccessCaller operator = operator(node);
+        operator.register("x", "payments");
+        operator.setStatus("x");
+        operator.deregister("x", 0);
+        AccessCaller shop = caller(node, tokenFor(operator, "shop").getToken());
+        assertThatThrownBy(() -> shop.setStatus("x")).isInstanceOf(NotFound.class);
+        operator.setStatus("x");
+    }
+
+    @Test
+    void portForNodesIsNoWayRoundTokensOnTheLoopback() {
+        Node alone = nodes().start("a", "127.0.0.1:0", Map.of("access.mode", "tokens"));
+        assertThatThrownBy(() -> node("b", alone.advertised().toString()))
+                .isInstanceOf(InvalidConfig.class)
+                .hasMessageContaining("cluster.keys-dir");
+        assertThatThrownBy(() -> nodes().start(
+                                "c", "127.0.0.1:0", Map.of("access.mode", "tokens", "cluster.seeds", "127.0.0.1:2")))
+                .isInstanceOf(InvalidConfig.class)
+                .hasMessageContaining("cluster.plain");
     }
 
     // ------------------------------------------------------------ their life
