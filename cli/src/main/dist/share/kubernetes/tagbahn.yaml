@@ -97,6 +97,12 @@ spec:
             - --set=tls.key=/etc/tagbahn/tls/tls.key
             - --set=access.mode=tokens
             - --set=http.listen=0.0.0.0:8500
+            # What callers can make a node hold has to fit the limit of memory below, half of which is heap.
+            - --set=rpc.inbound-bytes=48MiB
+            - --set=http.body-bytes=16MiB
+            - --set=http.inbound-bytes=32MiB
+            - --set=http.outbound-bytes=32MiB
+            - --set=sparql.copy-bytes=64MiB
           env:
             # Seconds for which the JVM remembers the address of a name; otherwise 30.
             - name: TAGBAHN_JVM_OPTS

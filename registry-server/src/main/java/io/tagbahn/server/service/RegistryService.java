@@ -539,6 +539,15 @@ public final class RegistryService {
         gate.caller(context, Demands.READ);
     }
 
+    /**
+     * Sees to it that a caller may do anything at all, before memory is spent on his call.
+     *
+     * @throws Unauthorized where he may not
+     */
+    public void checkKnown(CallContext context) {
+        gate.caller(context, Demands.ANY_TOKEN);
+    }
+
     /** Calls that were not allowed. */
     public Denials denials() {
         return gate.denials();

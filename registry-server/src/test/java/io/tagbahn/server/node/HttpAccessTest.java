@@ -10,6 +10,8 @@ import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -243,6 +245,25 @@ final class HttpAccessTest {
                 List.of("s1", "s2").forEach(id -> operator.deregister(id, 0));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"content-length: 60000000\r\n\r\n", "transfer-encoding: chunked\r\n\r\n3000000\r\n"})
+    void longBodyWithoutATokenIsNotWaitedFor(String announcement) throws IOException {
+        InetSocketAddress address = node.httpAddress().orElseThrow();
+        try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+            socket.setSoTimeout(20_000);
+            String begun = "POST /v1/instances HTTP/1.1\r\nhost: localhost\r\n" + announcement + " ".repeat(70_000);
+            socket.getOutputStream().write(begun.getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 401");
+        }
+    }
+
+    @Test
+    void longBodyWithATokenIsTaken() {
+        assertThat(send("POST", "/v1/heartbeats", "{'leases':[]" + " ".repeat(70_000) + "}", limited)
+                        .status())
+                .isEqualTo(200);
     }
 
     @Test

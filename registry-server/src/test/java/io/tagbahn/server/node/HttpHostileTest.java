@@ -227,6 +227,16 @@ final class HttpHostileTest {
     }
 
     @Test
+    void aLongBodyEarnsNoTimeToBeSilentIn() throws IOException {
+        try (Socket body = connected()) {
+            send(
+                    body,
+                    "POST /v1/heartbeats HTTP/1.1\r\n" + HOST + "content-length: 100001\r\n\r\n" + " ".repeat(100_000));
+            assertThat(statuses(rest(body))).containsExactly(408);
+        }
+    }
+
+    @Test
     void aReaderThatTakesNothingIsClosedAndHoldsLittle() throws IOException {
         StringBuilder tags = new StringBuilder();
         for (int i = 0; i < 1_000; i++) {

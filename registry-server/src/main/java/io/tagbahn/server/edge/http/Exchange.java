@@ -36,6 +36,9 @@ final class Exchange {
 
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
+    /** Of a body whose sender has not shown a token yet: all connections together hold little memory so. */
+    private static final int UNKNOWN_BYTES_MAX = 4_096;
+
     private static final String WHY = "more calls come than this node can answer; nothing was done";
 
     private final HttpShared shared;
@@ -46,6 +49,7 @@ final class Exchange {
     private @Nullable Target target;
     private Optional<WebResponse> refusal = Optional.empty();
     private Optional<FrontDoor.LoopDoor> door = Optional.empty();
+    private boolean isKnown;
     private boolean waits;
     private Criticality waitsAs = Criticality.NORMAL;
     private long begunNanos;
@@ -122,6 +126,18 @@ final class Exchange {
         }
     }
 
+    /** Refuses the request where its body has so many bytes and its sender may do nothing at all. */
+    void expect(long bodyBytes) {
+        if (bodyBytes > UNKNOWN_BYTES_MAX && !isKnown && refusal.isEmpty()) {
+            try {
+                shared.api.checkKnown(Headers.context(Headers.of(request.headers())));
+                isKnown = true;
+            } catch (RegistryException e) {
+                refusal = Optional.of(Problems.of(e).response());
+            }
+        }
+    }
+
     private Optional<WebResponse> refused(long waitedNanos, long nowNanos) {
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !isOld())) {
@@ -142,7 +158,7 @@ final class Exchange {
         Target asked = Target.parse(request.uri());
         target = asked;
         String method = request.method().name();
-        found = shared.routes.find(method, asked);
+        found = shared.api.routes().find(method, asked);
         if (found instanceof Routes.Found.NoSuchPath) {
             return Optional.of(Problems.noPath(asked.path()).response());
         } else if (found instanceof Routes.Found.NoSuchMethod other) {
@@ -191,7 +207,6 @@ final class Exchange {
 
     /**
      * Carries the request out; what comes of it is told once, on any thread.
-     *
      */
     void run(ByteBuffer body, BiConsumer<Exchange, Outcome> told) {
         begunNanos = shared.ticker.getAsLong();

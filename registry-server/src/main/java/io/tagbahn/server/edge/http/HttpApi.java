@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.model.CallContext;
 import io.tagbahn.server.edge.WebResource;
 import io.tagbahn.server.service.AccessService;
 import io.tagbahn.server.service.MeaningService;
@@ -23,9 +24,11 @@ public final class HttpApi {
     static final String OPENAPI = "/v1/openapi.json";
 
     private final Routes routes;
+    private final RegistryService registry;
 
-    private HttpApi(Routes routes) {
+    private HttpApi(Routes routes, RegistryService registry) {
         this.routes = routes;
+        this.registry = registry;
     }
 
     /**
@@ -55,7 +58,7 @@ public final class HttpApi {
         routes.addAll(Pages.onClassPath().routes());
         UnaryOperator<Route> served =
                 route -> tracing.map(spans -> traced(route, spans)).orElse(route);
-        return new HttpApi(new Routes(routes, resources, served));
+        return new HttpApi(new Routes(routes, resources, served), registry);
     }
 
     private static Route traced(Route route, Tracing tracing) {
@@ -81,6 +84,11 @@ public final class HttpApi {
         return ByteBuffer.wrap(
                         Pages.resource("openapi.json").orElseThrow(() -> new IllegalStateException("no openapi.json")))
                 .asReadOnlyBuffer();
+    }
+
+    /** @throws io.tagbahn.model.RegistryException where a caller may do nothing at all */
+    void checkKnown(CallContext context) {
+        registry.checkKnown(context);
     }
 
     Routes routes() {

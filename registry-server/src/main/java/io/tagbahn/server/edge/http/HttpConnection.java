@@ -177,7 +177,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         state = State.BODY;
         sinceNanos = nowNanos;
         bodyBytes = 0;
-        boolean isLong = HttpUtil.getContentLength(request, 0L) > DISCARDED_BYTES_MAX;
+        long announced = HttpUtil.getContentLength(request, 0L);
+        begins.expect(announced);
+        boolean isLong = announced > DISCARDED_BYTES_MAX;
         Optional<WebResponse> refusal = begins.refusal();
         if (refusal.isPresent() && (isLong || HttpUtil.is100ContinueExpected(request))) {
             answerAndClose(refusal.get());
@@ -198,6 +200,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         int bytes = content.content().readableBytes();
         bodyBytes += bytes;
+        present.expect(bodyBytes);
+        // What has come earns time, but none in advance: else a long body would earn hours of silence.
+        sinceNanos += Math.min(shared.ticker.getAsLong() - sinceNanos, bytes * StallClock.NANOS_PER_BYTE_MAX);
         boolean refused = present.refusal().isPresent();
         if (refused && bodyBytes > DISCARDED_BYTES_MAX) {
             answerAndClose(present.refusal().get());
@@ -471,14 +476,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 && !begun
                 && forNanos > shared.limits.idleTimeout().toNanos()) {
             close("idle");
-        } else if (state == State.BODY && isBodyLate(forNanos)) {
+        } else if (state == State.BODY
+                && forNanos > shared.limits.stalledTimeout().toNanos()) {
             late("the body of a request makes hardly any headway");
         }
-    }
-
-    private boolean isBodyLate(long forNanos) {
-        long earnedNanos = bodyBytes * (1_000_000_000L / StallClock.BYTES_PER_SECOND_MIN);
-        return forNanos > shared.limits.stalledTimeout().toNanos() + earnedNanos;
     }
 
     private void late(String why) {

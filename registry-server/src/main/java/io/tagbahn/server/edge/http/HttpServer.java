@@ -103,7 +103,7 @@ public final class HttpServer implements AutoCloseable {
             InstantSource clock,
             Optional<RpcTls> tls) {
         boolean isLocal = bind.getAddress() != null && bind.getAddress().isLoopbackAddress();
-        return new HttpServer(bind, new HttpShared(isLocal, api.routes(), front, meters, limits, loops, clock, tls));
+        return new HttpServer(bind, new HttpShared(isLocal, api, front, meters, limits, loops, clock, tls));
     }
 
     /** The address that is bound. */

@@ -30,7 +30,7 @@ final class HttpShared {
 
     private static final long LOG_PAUSE_NANOS = 1_000_000_000L;
 
-    final Routes routes;
+    final HttpApi api;
     final FrontDoor front;
     final HttpMeters meters;
     final HttpLimits limits;
@@ -54,7 +54,7 @@ final class HttpShared {
 
     HttpShared(
             boolean isLocal,
-            Routes routes,
+            HttpApi api,
             FrontDoor front,
             CallMeters meters,
             HttpLimits limits,
@@ -64,8 +64,8 @@ final class HttpShared {
         this.isLocal = isLocal || limits.localNamesOnly();
         this.tls = tls;
         this.clock = clock;
-        this.routes = routes;
-        this.meters = new HttpMeters(meters, routes);
+        this.api = api;
+        this.meters = new HttpMeters(meters, api.routes());
         this.front = front;
         this.limits = limits;
         this.loops = loops;

@@ -8,7 +8,10 @@ import java.time.Duration;
 final class StallClock {
 
     /** A reader that takes less in a second is no reader. */
-    static final long BYTES_PER_SECOND_MIN = 1_024;
+    private static final long BYTES_PER_SECOND_MIN = 1_024;
+
+    /** The same rate, as the time that a byte may take. */
+    static final long NANOS_PER_BYTE_MAX = 1_000_000_000L / BYTES_PER_SECOND_MIN;
 
     private final long spanNanos;
     private final long bytesMin;
