@@ -4,6 +4,8 @@
 import { keptToken } from './kept.js';
 
 const ANSWER_MILLIS_MAX = 15_000;
+/** A node gives itself a minute for an ontology. */
+const CHANGE_MILLIS_MAX = 75_000;
 const SILENT_MILLIS_MAX = 45_000;
 const POLL_MILLIS_MIN = 2_000;
 const AGAIN_MILLIS_MIN = 2_000;
@@ -127,7 +129,7 @@ async function problem(response) {
 export async function text(method, path, options = {}) {
   const ended = new AbortController();
   const end = () => ended.abort();
-  const late = setTimeout(end, ANSWER_MILLIS_MAX);
+  const late = setTimeout(end, method !== 'GET' && path.startsWith('/v1/ontologies/') ? CHANGE_MILLIS_MAX : ANSWER_MILLIS_MAX);
   options.signal?.addEventListener('abort', end);
   try {
     const response = await send(method, path, options, ended.signal);

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** The decision who a call is from. It costs a hash and a look-up, whatever the number of tokens. */
 public final class Access {
 
+    /** Who shows no token where one is needed. */
+    public static final String ANONYMOUS = "anonymous";
+
+    /** Who shows something that is no token of this registry. */
+    public static final String UNKNOWN = "unknown";
+
     private static final Duration AGAIN = Duration.ofMillis(500);
 
     private final AccessMode mode;
@@ -82,6 +88,17 @@ public final class Access {
             throw bad(ended);
         }
         return found;
+    }
+
+    /** Who shows a token, for the record: its id, also where it has ended or was revoked. */
+    public String holder(Optional<String> shown) {
+        if (mode == AccessMode.OPEN || shown.isEmpty() || shown.get().isEmpty()) {
+            return caller(shown).id();
+        }
+        return TokenText.read(shown.get())
+                .flatMap(text -> tokens.get().token(text.id()).filter(token -> token.is(text)))
+                .map(Token::id)
+                .orElse(UNKNOWN);
     }
 
     private static @Nullable String ended(Token token, Instant now) {

@@ -14,10 +14,10 @@ public final class Principal {
     static final Principal OPEN = new Principal("open", Token.ALL_SCOPES, TokenLimits.NONE, null);
 
     /** A caller without a token, where calls need tokens. */
-    static final Principal NOBODY = new Principal("anonymous", Set.of(), TokenLimits.NONE, null);
+    static final Principal NOBODY = new Principal(Access.ANONYMOUS, Set.of(), TokenLimits.NONE, null);
 
     /** The same, where it may read. */
-    static final Principal READER = new Principal("anonymous", Set.of(Scope.READ), TokenLimits.NONE, null);
+    static final Principal READER = new Principal(Access.ANONYMOUS, Set.of(Scope.READ), TokenLimits.NONE, null);
 
     private final String id;
     private final Set<Scope> scopes;

@@ -16,6 +16,10 @@ public record HealthTerms(int instancesMax, int perSecondMax, int inFlightMax) {
         atLeastOne("inFlightMax", inFlightMax);
     }
 
+    public HealthTerms withInFlightMax(int most) {
+        return new HealthTerms(instancesMax, perSecondMax, most);
+    }
+
     public static HealthTerms defaults() {
         return new HealthTerms(10_000, 2_000, 500);
     }

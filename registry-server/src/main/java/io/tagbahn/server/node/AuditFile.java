@@ -26,8 +26,8 @@ final class AuditFile implements Audit, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
     private static final Logger told = LoggerFactory.getLogger("io.tagbahn.audit");
 
-    static final long BYTES_USUAL = 10_000_000;
-    static final int FILES_USUAL = 5;
+    private static final long BYTES_USUAL = 10_000_000;
+    private static final int FILES_USUAL = 5;
 
     /** Entries that wait to be written; of more only the logger is told. */
     private static final int WAITING_MAX = 1_000;
@@ -44,6 +44,10 @@ final class AuditFile implements Audit, AutoCloseable {
                 thread.setDaemon(true);
                 return thread;
             });
+
+    AuditFile(Path file) {
+        this(file, BYTES_USUAL, FILES_USUAL);
+    }
 
     /**
      * Makes one.

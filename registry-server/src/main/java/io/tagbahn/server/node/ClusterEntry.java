@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param advertised where clients reach the node
  * @param tracing absent where nothing is recorded
+ * @param probesMax connections of health checks at a time, its own and those that other nodes ask for
  * @param joined is told of each part once it is there
  * @param evicted run where another live node takes over this one's id
  */
@@ -43,6 +44,7 @@ record ClusterEntry(
         HostPort advertised,
         RpcLoops loops,
         Optional<Tracing> tracing,
+        int probesMax,
         Joined joined,
         Runnable evicted,
         OpenParts opened) {
@@ -85,10 +87,9 @@ record ClusterEntry(
         joined.limitedBy(cluster.limit(config.quotas()));
         basis.access().share(cluster);
         if (config.health().on()) {
-            int inFlight = config.health().terms().inFlightMax();
             cluster.check(
-                    config.health().terms(),
-                    opened.add(new NettyProber(config.health().targets(advertised.host()), 2 * inFlight)));
+                    config.health().terms().withInFlightMax(probesMax / 2),
+                    opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax)));
         } else {
             cluster.check(config.health().terms(), Prober.off());
         }

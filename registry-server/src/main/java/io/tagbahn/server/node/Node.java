@@ -31,6 +31,7 @@ import io.tagbahn.server.edge.thrift.ThriftMeter;
 import io.tagbahn.server.edge.thrift.WatchEdge;
 import io.tagbahn.server.ontology.OntologyFolder;
 import io.tagbahn.server.security.ClusterKeys;
+import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.MeaningService;
 import io.tagbahn.server.service.NodeInfo;
 import io.tagbahn.server.service.OntologyService;
@@ -145,8 +146,10 @@ public final class Node implements AutoCloseable {
                     config.limits().service(),
                     sources.ticker(),
                     access.access());
-            AuditFile audit = opened.add(
-                    new AuditFile(directory.file("audit.log"), AuditFile.BYTES_USUAL, AuditFile.FILES_USUAL));
+            Audit audit = new DenialsApart(
+                    opened.add(new AuditFile(directory.file("audit.log"))),
+                    opened.add(new AuditFile(directory.file("denied.log"))),
+                    sources.ticker());
             service.audit(audit);
             this.door = new FrontDoor(
                     config.admission(),
@@ -183,9 +186,10 @@ public final class Node implements AutoCloseable {
                     sources);
             web.ifPresent(opened::add);
             Runnable evicted = () -> service.phase(Phase.STOPPING);
-            new ClusterEntry(basis, advertised, loops, tracing, joined, evicted, opened)
+            new ClusterEntry(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
                     .enter(joining, replica, meaning);
-            this.dns = config.dns().map(terms -> opened.add(dns(terms, config, sources)));
+            this.dns = config.dns()
+                    .map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), config, sources)));
             access.start(id, audit);
             service.phase(Phase.READY);
             log.info("node {} is ready at {}, reached at {}", id, server.address(), advertised);
@@ -196,17 +200,11 @@ public final class Node implements AutoCloseable {
     }
 
     private static ConnectionShares connections(NodeConfig config) {
-        int rpc = config.rpc().limits().connectionsMax();
-        int http = config.http().listen().isPresent() ? config.http().limits().connectionsMax() : 0;
-        ConnectionShares shares = ConnectionShares.of(rpc, http, Descriptors.ofThisProcess());
-        if (shares.rpc() < rpc || shares.http() < http) {
+        ConnectionShares asked = ConnectionShares.askedBy(config);
+        ConnectionShares shares = Descriptors.ofThisProcess().map(asked::within).orElse(asked);
+        if (!shares.equals(asked)) {
             log.warn(
-                    "clients may open {} connections, and {} for HTTP, instead of {} and {}: the process may open too few"
-                            + " files (ulimit -n)",
-                    shares.rpc(),
-                    shares.http(),
-                    rpc,
-                    http);
+                    "the process may open too few files (ulimit -n): connections are {}, instead of {}", shares, asked);
         }
         return shares;
     }

@@ -72,6 +72,10 @@ public final class AccessService {
         Map<String, String> what =
                 new ConcurrentHashMap<>(Map.of("scopes", request.scopes().toString()));
         request.note().ifPresent(note -> what.put("note", note));
+        request.ttl().ifPresent(ttl -> what.put("ttl", ttl.toString()));
+        if (!request.limits().isNone()) {
+            what.put("limited", Demands.of(request.limits()).strip());
+        }
         CompletionStage<NewToken> done = managed(context, (deadlineNanos, caller) -> {
             for (Scope scope : request.scopes()) {
                 if (!caller.has(scope)) {

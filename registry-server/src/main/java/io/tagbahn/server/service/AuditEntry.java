@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.access.Access;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +14,7 @@ import java.util.Optional;
  * @param node that was asked
  * @param operation as the API calls it
  * @param who the id of the token that was shown; {@code open} where none is needed, {@code anonymous} where none was
- *     shown, {@code unknown} where it is none that holds, {@code bootstrap} for who writes to the data directory
+ *     shown, {@code unknown} where it is none that was ever made, {@code bootstrap} for who writes to the data directory
  * @param caller the name that the caller gives itself, which nobody has checked
  * @param from the address that the call came from
  * @param what was to be done, by the names of its parts
@@ -37,6 +39,20 @@ public record AuditEntry(
 
     public AuditEntry {
         what = Map.copyOf(what);
+    }
+
+    /** Whether its caller had no leave: he was told so, or showed no token that is known and was refused before that. */
+    public boolean isDenied() {
+        return outcome.equals(Unauthorized.class.getSimpleName())
+                || who.equals(Access.ANONYMOUS)
+                || who.equals(Access.UNKNOWN);
+    }
+
+    /** The same with one more part. */
+    public AuditEntry with(String name, String value) {
+        Map<String, String> more = new LinkedHashMap<>(what);
+        more.put(name, value);
+        return new AuditEntry(time, node, operation, who, caller, from, more, outcome, error);
     }
 
     /** One line of JSON, without its end. */

@@ -195,7 +195,7 @@ final class CallGate {
                 Instant.ofEpochMilli(access.epochMillis()),
                 node,
                 operation,
-                who(context),
+                access.holder(context.token()),
                 context.caller(),
                 context.from(),
                 what,
@@ -214,14 +214,6 @@ final class CallGate {
             return caller(context).isOperator();
         } catch (Unauthorized | NotReady e) {
             return false; // the call is refused for that
-        }
-    }
-
-    private String who(CallContext context) {
-        try {
-            return access.caller(context.token()).id();
-        } catch (Unauthorized | NotReady e) {
-            return "unknown"; // it was refused for that as well
         }
     }
 }

@@ -11,13 +11,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.service.AuditEntry;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.InstanceStatus;
 import io.tagbahn.thrift.PutOntologyQuery;
+import io.tagbahn.thrift.Scope;
 import io.tagbahn.thrift.StatusQuery;
+import io.tagbahn.thrift.TokenLimits;
+import io.tagbahn.thrift.TokenQuery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,9 +29,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +129,51 @@ class AuditTest {
     }
 
     @Test
+    void strangersWriteToAFileOfTheirOwnAndATokenThatRevokesItselfIsNamed() throws IOException {
+        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(first.token());
+        try (Node node = Node.start(NodeConfig.parse(Map.of(
+                        "node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+                AccessCaller stranger = new AccessCaller(node, null);
+                AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
+            await().until(() -> Files.exists(folder.resolve("audit.log")));
+            assertThatThrownBy(() -> stranger.setStatus("i1")).isInstanceOf(Unauthorized.class);
+            operator.create(new TokenQuery(List.of(Scope.READ)).setLimits(new TokenLimits().setNames(List.of("shop"))));
+            operator.revoke(first.token().id());
+        }
+
+        List<JsonNode> written = written();
+        assertThat(written)
+                .extracting(entry -> entry.get("operation").asText())
+                .containsExactly("bootstrapToken", "createToken", "revokeToken");
+        assertThat(written.get(1).get("limited").asText()).isEqualTo("to names [shop]");
+        assertThat(written.get(2).get("who").asText()).isEqualTo(first.token().id());
+        assertThat(read(Files.readString(folder.resolve("denied.log")))
+                        .get("who")
+                        .asText())
+                .isEqualTo("anonymous");
+    }
+
+    @Test
+    void ofAFloodOfDenialsFewAreWrittenAndTheOthersCounted() {
+        List<AuditEntry> allowed = new ArrayList<>();
+        List<AuditEntry> denied = new ArrayList<>();
+        AtomicLong nanos = new AtomicLong();
+        DenialsApart audit = new DenialsApart(allowed::add, denied::add, nanos::get);
+        AuditEntry denial = entry("anonymous", "no");
+
+        for (int i = 0; i < DenialsApart.PER_SECOND_MAX + 500; i++) {
+            audit.note(denial);
+        }
+        audit.note(entry("yes"));
+        nanos.addAndGet(1_000_000_000);
+        audit.note(denial);
+
+        assertThat(allowed).containsExactly(entry("yes"));
+        assertThat(denied).hasSize(DenialsApart.PER_SECOND_MAX + 1).endsWith(denial.with("leftOutBefore", "500"));
+    }
+
+    @Test
     void fullFilesArePutAsideAndTheOldestForgotten() throws IOException {
         Path file = folder.resolve("audit.log");
         try (AuditFile audit = new AuditFile(file, 200, 2)) {
@@ -152,11 +203,15 @@ class AuditTest {
     }
 
     private static AuditEntry entry(String reason) {
+        return entry("open", reason);
+    }
+
+    private static AuditEntry entry(String who, String reason) {
         return new AuditEntry(
                 Instant.EPOCH,
                 "n1",
                 "setStatus",
-                "open",
+                who,
                 Optional.empty(),
                 Optional.of("127.0.0.1:1"),
                 Map.of("reason", reason),

@@ -115,8 +115,8 @@ class DescriptorsIT {
             InetSocketAddress address = new InetSocketAddress(ready.host().toString(), ready.port());
             try (TestingCaller outside = new TestingCaller(other.address());
                     TestingCaller before = new TestingCaller(address)) {
-                await().atMost(Duration.ofSeconds(40)).until(() -> isAlive(outside));
-                assertThat(before.status().isReady()).isTrue();
+                await().atMost(Duration.ofSeconds(40))
+                        .until(() -> isAlive(outside) && before.status().isReady());
                 for (int i = 0; i < CLIENTS; i++) {
                     clients.add(connect(address));
                 }

@@ -21,6 +21,15 @@ class DescriptorsTest {
     }
 
     @Test
+    void allThatOthersCanBringAboutSharesWhatThereIs() {
+        ConnectionShares asked = new ConnectionShares(10_000, 4_096, 1_024, 1_000);
+        assertThat(asked.within(new Descriptors(20_000, 100))).isEqualTo(asked);
+        assertThat(asked.within(new Descriptors(256, 80))).isEqualTo(new ConnectionShares(56, 28, 14, 14));
+        assertThat(new ConnectionShares(10_000, 0, 0, 0).within(new Descriptors(256, 80)))
+                .isEqualTo(new ConnectionShares(112, 0, 0, 0));
+    }
+
+    @Test
     void someClientsAreServedHoweverLittleThereIs() {
         assertThat(new Descriptors(64, 60).connectionsMax(10_000)).isEqualTo(Descriptors.CONNECTIONS_MIN);
     }

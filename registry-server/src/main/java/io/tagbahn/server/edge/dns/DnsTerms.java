@@ -70,6 +70,10 @@ public record DnsTerms(
         concepts = Map.copyOf(concepts);
     }
 
+    public DnsTerms withConnectionsMax(int most) {
+        return new DnsTerms(listen, domain, ttl, negativeTtl, concepts, udpBytesMax, most, idle);
+    }
+
     private static void wholeSeconds(String field, Duration time) {
         if (time.isNegative() || time.toMillis() % 1_000 != 0) {
             throw new InvalidArgument(field, time.toMillis() + " ms; DNS knows whole seconds only");
