@@ -135,13 +135,16 @@ public final class RegistrationStore {
         return granted(stored, generation, holdings.terms.clampedMillis(command.lease()), removed, now);
     }
 
-    /** With another check an instance is as good as it says; where others hold what the old one found, they have to hear. */
+    /**
+     * A new registration, or one with another check, is as good as it says. That has a version even where no verdict is
+     * known here: a node that missed the end of the registration before still holds what was found of that.
+     */
     private static Verdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
-        return known == null
-                        || known.verdict().version() == 0
-                        || known.instance().isCheckedAs(instance)
+        long before = known == null ? 0 : known.verdict().version();
+        boolean checkedAsBefore = known != null && known.instance().isCheckedAs(instance);
+        return checkedAsBefore || (before == 0 && instance.check().isEmpty())
                 ? Verdict.NONE
-                : new Verdict(false, "", Math.max(known.verdict().version() + 1, now.epochMillis()));
+                : new Verdict(false, "", Math.max(before + 1, now.epochMillis()));
     }
 
     private Granted amend(StoredInstance known, RegisterCommand command, long generation, Now now) {

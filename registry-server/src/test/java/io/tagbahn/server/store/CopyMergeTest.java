@@ -122,6 +122,55 @@ class CopyMergeTest {
         assertThat(store.held(ID, NOW).orElseThrow().verdict()).isEqualTo(Verdict.NONE);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failureEndsWithItsRegistrationAtAnOwnerThatMissedTheRemoval(boolean uncheckedBetween) {
+        Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
+        RegistrationStore owner = store();
+        store.register(registration(checked), NOW);
+        store.setVerdict(checked, true, "refused", NOW);
+        Change failing = posting(store);
+        owner.apply(failing, NOW);
+
+        Now later = new Now(1_000_000_000, NOW.epochMillis() + 1_000);
+        store.deregister(new LeaseRef(ID, 0), later);
+        if (uncheckedBetween) {
+            store.register(registration(instance(1)), later);
+        }
+        store.register(registration(checked), later);
+        owner.apply(posting(store), later);
+        assertThat(copy(store).verdict().failing()).isFalse();
+        assertThat(posting(owner)).isEqualTo(posting(store));
+
+        owner.apply(failing, later);
+        assertThat(posting(owner)).as("after a late copy").isEqualTo(posting(store));
+    }
+
+    @Test
+    void failureThatAHomeWithoutTheRecordHasEndedIsFoundAgainWhateverItsClock() {
+        Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
+        store.register(registration(checked), NOW);
+        store.setVerdict(checked, true, "refused", NOW);
+        RegistrationStore ahead = store();
+        ahead.register(registration(checked), new Now(0, NOW.epochMillis() + 60_000));
+        store.apply(copy(ahead), NOW);
+
+        store.setVerdict(checked, true, "refused", NOW);
+        ahead.apply(copy(store), NOW);
+        assertThat(copy(ahead).verdict().failing()).isTrue();
+    }
+
+    private static RegisterCommand registration(Instance instance) {
+        return RegisterCommand.of(
+                new RegisterRequest(instance, List.of(), Optional.empty(), RegisterMode.REPLACE, OptionalLong.empty()));
+    }
+
+    private static Change.PostedCopy posting(RegistrationStore of) {
+        Held held = of.held(ID, NOW).orElseThrow();
+        return new Change.PostedCopy(
+                held.instance(), held.posted(), held.generation(), held.word(), held.origin(), held.verdict());
+    }
+
     @Test
     void partsThatGoBackToTheSameReplacementUnite() {
         RegistrationStore other = store();
