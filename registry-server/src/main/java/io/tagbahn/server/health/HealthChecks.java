@@ -165,6 +165,7 @@ public final class HealthChecks {
             }
             case PASSED -> {
                 passed++;
+                watched.reachedAt(nowNanos);
                 yield cleared(watched);
             }
             case FAILED -> {
@@ -206,7 +207,12 @@ public final class HealthChecks {
         if (!outcomes.contains(Checked.Outcome.FAILED)) {
             if (guard.isWave(all.values(), nowNanos)) {
                 heldByWave++;
+                watched.heldByWave = true;
                 return List.of();
+            }
+            if (watched.heldByWave) {
+                watched.heldByWave = false;
+                return List.of(); // this check may have begun before the network came back: the next one decides
             }
             // A wave shows within an interval: all that this node checks have had their turn by then.
             if (nowNanos - watched.firstFailedNanos < watched.check().interval().toNanos()) {

@@ -24,7 +24,15 @@ final class Watched {
 
     int passedInRow;
     int failedInRow;
+    /** When its failures began; it stays so when they take it out. */
     long firstFailedNanos;
+    /** Whether the last check that could be made has passed, and when. */
+    boolean reached;
+
+    long reachedNanos;
+    /** Whether a wave has kept it in, and no check has failed since the end of that. */
+    boolean heldByWave;
+
     String reason = "";
     /** How long ago this node found that it fails; only where it did. */
     private long declaredNanos;
@@ -44,7 +52,13 @@ final class Watched {
         return verdict.failing();
     }
 
+    void reachedAt(long nowNanos) {
+        reached = true;
+        reachedNanos = nowNanos;
+    }
+
     void passed() {
+        heldByWave = false;
         failedInRow = 0;
         passedInRow = Math.min(passedInRow + 1, HealthCheck.TIMES_MAX);
         asking = 0; // what others found before says nothing any more
@@ -52,7 +66,8 @@ final class Watched {
 
     void failed(String why, long nowNanos) {
         passedInRow = 0;
-        if (failedInRow == 0) {
+        reached = false;
+        if (failedInRow == 0 && !isFailing()) {
             firstFailedNanos = nowNanos;
         }
         failedInRow = Math.min(failedInRow + 1, HealthCheck.TIMES_MAX);
@@ -65,6 +80,7 @@ final class Watched {
             passedInRow = 0;
             failedInRow = 0;
             asking = 0;
+            heldByWave = false;
         }
         declared &= newVerdict.failing();
         verdict = newVerdict;

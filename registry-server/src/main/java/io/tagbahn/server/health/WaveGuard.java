@@ -6,7 +6,9 @@ import java.util.Collection;
 
 /**
  * Whether so many instances have begun to fail at about the same time that the fault is more likely to be this node's
- * own: half of all that it checks, and {@value #LEAST} at least.
+ * own: since some moment {@value #LEAST} at least have begun to, and no more than that have passed a check.
+ *
+ * <p>What passed before that moment, or was never checked, says nothing of this node's network as it is now.
  */
 final class WaveGuard {
 
@@ -24,21 +26,38 @@ final class WaveGuard {
 
     boolean isWave(Collection<Watched> all, long nowNanos) {
         if (!known || nowNanos - workedOutNanos >= KEPT_NANOS) {
-            int sick = 0;
-            int healthy = 0;
-            for (Watched watched : all) {
-                if (watched.isFailing()) {
-                    sick += watched.sinceDeclaredNanos(nowNanos) < WINDOW.toNanos() ? 1 : 0;
-                } else if (watched.failedInRow > 0) {
-                    sick++;
-                } else {
-                    healthy++;
-                }
-            }
-            wave = sick >= LEAST && sick >= healthy;
+            wave = workOut(all, nowNanos);
             known = true;
             workedOutNanos = nowNanos;
         }
         return wave;
+    }
+
+    private static boolean workOut(Collection<Watched> all, long nowNanos) {
+        long[] failingForNanos = all.stream()
+                .filter(watched -> isSick(watched, nowNanos))
+                .mapToLong(watched -> nowNanos - watched.firstFailedNanos)
+                .sorted()
+                .toArray();
+        long[] passedAgoNanos = all.stream()
+                .filter(watched -> watched.reached && !watched.isFailing())
+                .mapToLong(watched -> nowNanos - watched.reachedNanos)
+                .sorted()
+                .toArray();
+        // Each beginning is tried as the moment, so that a few old failures don't let old passes count.
+        int healthy = 0;
+        for (int sick = LEAST; sick <= failingForNanos.length; sick++) {
+            while (healthy < passedAgoNanos.length && passedAgoNanos[healthy] <= failingForNanos[sick - 1]) {
+                healthy++;
+            }
+            if (sick >= healthy) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isSick(Watched watched, long nowNanos) {
+        return watched.isFailing() ? watched.sinceDeclaredNanos(nowNanos) < WINDOW.toNanos() : watched.failedInRow > 0;
     }
 }

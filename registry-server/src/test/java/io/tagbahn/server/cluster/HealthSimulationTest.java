@@ -15,8 +15,11 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.health.Finding;
+import io.tagbahn.server.health.HealthFigures;
+import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -189,6 +192,39 @@ class HealthSimulationTest {
             cluster.run(Duration.ofSeconds(5));
             assertThat(handedOut()).as(seed()).isEqualTo(all());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void nodeThatIsCutOffFromServicesAndNodesTakesNoneOut(long seed) {
+        start(seed);
+        cluster.run(Duration.ofSeconds(8));
+        // It has to check enough for a wave.
+        SimulatedNode parted = cluster.running().stream()
+                .max(Comparator.comparingInt(node -> figures(node).watched()))
+                .orElseThrow();
+        int own = figures(parted).watched();
+        // What it takes over from the others then goes unchecked for a while.
+        HealthCheck seldom = HealthCheck.of(new HealthProbe.Tcp()).every(Duration.ofSeconds(30));
+        for (int i = 0; i < INSTANCES; i++) {
+            if (!parted.cluster.view().isFirstHome(instance(i).id())) {
+                register(instance(i).withCheck(seldom), 0);
+            }
+        }
+        cutOff.add(parted.id);
+        cluster.members.network().side(SwimCluster.address(parted.number), 1);
+        cluster.run(Duration.ofSeconds(90));
+        assertThat(figures(parted).watched()).as("it took over, %s", seed()).isGreaterThan(own);
+
+        cutOff.clear();
+        cluster.members.network().heal();
+        cluster.run(Duration.ofSeconds(20));
+        assertThat(figures(parted).down()).as(seed()).isZero();
+        assertThat(handedOut()).as(seed()).isEqualTo(all());
+    }
+
+    private static HealthFigures figures(SimulatedNode node) {
+        return node.cluster.health().orElseThrow();
     }
 
     @ParameterizedTest

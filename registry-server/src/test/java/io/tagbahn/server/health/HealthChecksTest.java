@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** What one node makes of what it finds, step by step. */
@@ -26,6 +27,7 @@ class HealthChecksTest {
     private static final List<Checked.Outcome> NOBODY = List.of();
 
     private HealthChecks checks = checks(HealthTerms.defaults());
+    private final List<HealthChecks.Subject> added = new ArrayList<>();
     private long now;
     private int port = 1_000;
 
@@ -75,6 +77,46 @@ class HealthChecksTest {
     private void keep(HealthEffect effect, long version) {
         HealthEffect.Declare declare = (HealthEffect.Declare) effect;
         checks.declared(declare, new Verdict(declare.failing(), declare.reason(), version), now);
+    }
+
+    /** Has more instances checked beside those added before; each time-out is as long as the interval. */
+    private List<Instance> add(int count, int intervalSeconds) {
+        Duration interval = Duration.ofSeconds(intervalSeconds);
+        HealthCheck check =
+                HealthCheck.of(new HealthProbe.Tcp()).every(interval).withTimeout(interval);
+        List<Instance> instances = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            instances.add(instance(1, 1).withCheck(check));
+            added.add(new HealthChecks.Subject(instances.get(i), Verdict.NONE));
+        }
+        checks.watch(added, now);
+        return instances;
+    }
+
+    /** Lets time pass at a node that no other home answers; those that it takes out meanwhile. */
+    private List<Instance> runAlone(int seconds, Function<Instance, Finding> findings) {
+        List<Instance> out = new ArrayList<>();
+        for (long endNanos = now + seconds * SECOND; now < endNanos; now += SECOND / 10) {
+            for (HealthEffect probe : checks.tick(now)) {
+                out.addAll(foundAlone(probe, findings.apply(probe.instance())));
+            }
+        }
+        return out;
+    }
+
+    private List<Instance> foundAlone(HealthEffect probe, Finding finding) {
+        List<Instance> out = new ArrayList<>();
+        for (HealthEffect ask : checks.found((HealthEffect.Probe) probe, finding, now)) {
+            for (HealthEffect declare : answer(ask, NOBODY)) {
+                keep(declare, now);
+                out.add(declare.instance());
+            }
+        }
+        return out;
+    }
+
+    private static Function<Instance, Finding> failing(List<Instance> instances) {
+        return instance -> instances.contains(instance) ? FAILED : Finding.PASSED;
     }
 
     @Test
@@ -182,6 +224,60 @@ class HealthChecksTest {
         }
         asked.subList(4, 8).forEach(ask -> assertThat(answer(ask, NOBODY)).isEmpty());
         assertThat(answer(round(FAILED).get(0), NOBODY)).isEmpty();
+    }
+
+    @Test
+    void instancesThatWereNotCheckedYetDoNotEndAWave() {
+        add(8, 1);
+        assertThat(runAlone(10, instance -> FAILED)).isEmpty();
+        add(30, 10);
+        assertThat(runAlone(200, instance -> FAILED)).isEmpty();
+    }
+
+    @Test
+    void whatPassedBeforeTheFailuresBeganDoesNotHideAWave() {
+        add(20, 1);
+        add(100, 60);
+        runAlone(70, instance -> Finding.PASSED);
+        assertThat(runAlone(200, instance -> FAILED)).isEmpty();
+    }
+
+    @Test
+    void checksThatCannotBeMadeDoNotHideAWave() {
+        List<Instance> reached = add(6, 1);
+        List<Instance> barred = add(10, 1);
+        add(10, 1);
+        Function<Instance, Finding> others =
+                instance -> barred.contains(instance) ? Finding.notAllowed("denied") : Finding.unknown("no name");
+        assertThat(runAlone(100, instance -> reached.contains(instance) ? FAILED : others.apply(instance)))
+                .isEmpty();
+    }
+
+    @Test
+    void failuresAmongMoreThatPassAreNoWave() {
+        List<Instance> broken = add(10, 10);
+        add(30, 10);
+        assertThat(runAlone(35, failing(broken))).hasSameElementsAs(broken);
+    }
+
+    @Test
+    void checkThatWasUnderWayWhenTheNetworkCameBackTakesNothingOut() {
+        Instance slowest = add(1, 10).get(0);
+        add(8, 1);
+        runAlone(100, instance -> FAILED);
+        List<HealthEffect> underWay = new ArrayList<>();
+        for (; underWay.isEmpty(); now += SECOND / 10) {
+            for (HealthEffect probe : checks.tick(now)) {
+                if (probe.instance().equals(slowest)) {
+                    underWay.add(probe);
+                } else {
+                    foundAlone(probe, FAILED);
+                }
+            }
+        }
+        runAlone(5, instance -> Finding.PASSED);
+        assertThat(foundAlone(underWay.get(0), FAILED)).isEmpty();
+        assertThat(runAlone(20, instance -> Finding.PASSED)).isEmpty();
     }
 
     @Test
