@@ -40,6 +40,9 @@ final class HealthKeeper {
 
     private static final Duration WRITE_DEADLINE = Duration.ofSeconds(5);
 
+    /** A wave holds a verdict back after every check; the log tells of it no more often than this. */
+    private static final Duration WAVE_WARNING = Duration.ofMinutes(1);
+
     private static final Logger log = LoggerFactory.getLogger(HealthKeeper.class);
 
     private final HealthChecks checks;
@@ -54,6 +57,8 @@ final class HealthKeeper {
 
     private @Nullable ClusterView seen;
     private long seenVersion = -1;
+    private long warnedOfHeld;
+    private long warnedNanos;
     private volatile boolean closed;
 
     HealthKeeper(
@@ -101,6 +106,7 @@ final class HealthKeeper {
         if (closed) {
             return;
         }
+        warnOfWave();
         ClusterView view = state.view();
         long known = view == seen ? seenVersion : -1;
         replica.write(ticker.getAsLong() + WRITE_DEADLINE.toNanos(), (store, now) -> {
@@ -118,6 +124,19 @@ final class HealthKeeper {
                         timer.after(SYNC, this::sync);
                     }
                 });
+    }
+
+    private void warnOfWave() {
+        long held = figures().heldByWave();
+        long nowNanos = ticker.getAsLong();
+        if (held > warnedOfHeld && (warnedOfHeld == 0 || nowNanos - warnedNanos >= WAVE_WARNING.toNanos())) {
+            log.warn(
+                    "{} verdicts held back: so many instances fail their checks at once that the fault may be this"
+                            + " node's, and no other home can say",
+                    held - warnedOfHeld);
+            warnedOfHeld = held;
+            warnedNanos = nowNanos;
+        }
     }
 
     private void take(ClusterView view, Listed listed) {

@@ -166,6 +166,7 @@ public final class HealthChecks {
             case PASSED -> {
                 passed++;
                 watched.reachedAt(nowNanos);
+                guard.passed(nowNanos);
                 yield cleared(watched);
             }
             case FAILED -> {
@@ -205,7 +206,7 @@ public final class HealthChecks {
             return List.of();
         }
         if (!outcomes.contains(Checked.Outcome.FAILED)) {
-            if (guard.isWave(all.values(), nowNanos)) {
+            if (guard.holds(watched, all.values(), nowNanos)) {
                 heldByWave++;
                 watched.heldByWave = true;
                 return List.of();

@@ -14,7 +14,7 @@ final class WaveGuard {
 
     static final int LEAST = 5;
 
-    /** An instance that was found failing so lately is still part of the wave. */
+    /** For how long a wave keeps an instance in where others pass, and one that was taken out is still part of it. */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     /** What was worked out holds for so long: in a wave every instance asks. */
@@ -23,6 +23,20 @@ final class WaveGuard {
     private boolean known;
     private boolean wave;
     private long workedOutNanos;
+    private boolean anyPassed;
+    private long passedNanos;
+
+    /** Takes in that a check has passed, of whatever instance. */
+    void passed(long nowNanos) {
+        anyPassed = true;
+        passedNanos = nowNanos;
+    }
+
+    /** Whether a wave keeps an instance in: no longer once a check has passed a whole window after it began to fail. */
+    boolean holds(Watched watched, Collection<Watched> all, long nowNanos) {
+        boolean outlasted = anyPassed && passedNanos - watched.firstFailedNanos >= WINDOW.toNanos();
+        return !outlasted && isWave(all, nowNanos);
+    }
 
     boolean isWave(Collection<Watched> all, long nowNanos) {
         if (!known || nowNanos - workedOutNanos >= KEPT_NANOS) {

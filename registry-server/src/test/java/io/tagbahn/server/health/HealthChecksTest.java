@@ -261,6 +261,17 @@ class HealthChecksTest {
     }
 
     @Test
+    void waveHoldsForAMinuteWhereOtherChecksPass() {
+        List<Instance> broken = add(20, 1);
+        List<Instance> working = add(5, 1);
+        assertThat(runAlone(59, failing(broken))).isEmpty();
+        assertThat(runAlone(6, failing(broken))).hasSameElementsAs(broken);
+
+        broken.add(working.get(0));
+        assertThat(runAlone(65, failing(broken))).containsExactly(working.get(0));
+    }
+
+    @Test
     void checkThatWasUnderWayWhenTheNetworkCameBackTakesNothingOut() {
         Instance slowest = add(1, 10).get(0);
         add(8, 1);
