@@ -6,6 +6,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.peer.Checked;
 import io.tagbahn.peer.Verdict;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -24,17 +27,27 @@ import java.util.random.RandomGenerator;
  * to fail at once that the fault may be its own ({@link WaveGuard}); in such a wave all other homes are asked. An
  * instance that works again needs nobody's word, nor does one that this node may not check: nobody else would end its
  * failure.
+ *
+ * <p>Instances that aren't known to answer soon get half of the checks under way at most, so that those that never
+ * answer can't keep the others from being checked.
  */
 public final class HealthChecks {
 
     /** A check comes up to this part of its interval earlier or later, so that those of many instances spread. */
     private static final double JITTER = 0.05;
 
+    /** A check that takes so long is slow, whatever it finds. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
     private final HealthTerms terms;
     private final RandomGenerator random;
     private final Map<InstanceId, Watched> all = new LinkedHashMap<>();
     private final PriorityQueue<Turn> schedule = new PriorityQueue<>(Comparator.comparingLong(Turn::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
+    private final Set<Long> slowInFlight = new HashSet<>();
+    /** Turns of slow instances that have come; one of each at most. */
+    private final Queue<Turn> slowDue = new ArrayDeque<>();
+
     private final WaveGuard guard = new WaveGuard();
     private long numbers;
     private double budget;
@@ -106,8 +119,13 @@ public final class HealthChecks {
                 }
             }
         }
-        schedule.removeIf(turn -> all.get(turn.watched().instance.id()) != turn.watched());
+        schedule.removeIf(this::isOver);
+        slowDue.removeIf(this::isOver);
         return effects;
+    }
+
+    private boolean isOver(Turn turn) {
+        return all.get(turn.watched().instance.id()) != turn.watched();
     }
 
     private void schedule(Watched watched, long atNanos) {
@@ -121,11 +139,17 @@ public final class HealthChecks {
         budget = Math.min(terms.perSecondMax(), budget + more);
         budgetNanos = nowNanos;
         List<HealthEffect> effects = new ArrayList<>();
-        Turn next = schedule.peek();
-        while (next != null && next.atNanos() - nowNanos <= 0 && budget >= 1 && inFlight.size() < terms.inFlightMax()) {
-            schedule.poll();
-            begin(next, nowNanos, effects);
-            next = schedule.peek();
+        while (budget >= 1 && inFlight.size() < terms.inFlightMax()) {
+            Turn next = schedule.peek();
+            if (!slowDue.isEmpty() && slowInFlight.size() < Math.max(1, terms.inFlightMax() / 2)) {
+                begin(slowDue.remove(), nowNanos, effects);
+            } else if (next == null || next.atNanos() - nowNanos > 0) {
+                break;
+            } else if (next.watched().slow && next.watched().probing == 0) {
+                slowDue.add(schedule.remove());
+            } else {
+                begin(schedule.remove(), nowNanos, effects);
+            }
         }
         return effects;
     }
@@ -141,7 +165,11 @@ public final class HealthChecks {
         // One that waited for others is not made up for.
         schedule(watched, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
         watched.probing = ++numbers;
+        watched.begunNanos = nowNanos;
         inFlight.add(watched.probing);
+        if (watched.slow) {
+            slowInFlight.add(watched.probing);
+        }
         budget--;
         effects.add(new HealthEffect.Probe(watched.instance, watched.probing));
     }
@@ -149,11 +177,13 @@ public final class HealthChecks {
     /** Takes in what a check has found. */
     public List<HealthEffect> found(HealthEffect.Probe probe, Finding finding, long nowNanos) {
         inFlight.remove(probe.number());
+        slowInFlight.remove(probe.number());
         Watched watched = all.get(probe.instance().id());
         if (watched == null || watched.probing != probe.number()) {
             return List.of();
         }
         watched.probing = 0;
+        watched.slow = nowNanos - watched.begunNanos >= SLOW.toNanos();
         if (watched.overdue) {
             watched.overdue = false;
             schedule(watched, nowNanos);

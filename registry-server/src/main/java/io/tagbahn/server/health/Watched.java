@@ -17,6 +17,10 @@ final class Watched {
     long turn;
     /** Number of the check under way; 0 where none is. */
     long probing;
+    /** Whether its last check took long; so may the first. */
+    boolean slow = true;
+
+    long begunNanos;
     /** Whether its turn has come during the check under way, whose end puts it on the schedule again. */
     boolean overdue;
     /** Number of the question to others under way; 0 where none is. */

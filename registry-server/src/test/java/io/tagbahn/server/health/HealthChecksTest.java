@@ -320,7 +320,8 @@ class HealthChecksTest {
         watch(60, 1, 1);
         assertThat(checks.figures().watched()).isEqualTo(50);
         assertThat(checks.figures().left()).isEqualTo(10);
-        now = 30 * SECOND;
+        runAlone(20, instance -> Finding.PASSED);
+        now += 30 * SECOND;
         List<HealthEffect> begun = new ArrayList<>(checks.tick(now));
         assertThat(begun).as("a second's worth").hasSize(10);
         now += SECOND;
@@ -328,6 +329,35 @@ class HealthChecksTest {
         assertThat(begun).as("under way").hasSize(15);
         checks.found((HealthEffect.Probe) begun.get(0), Finding.PASSED, now);
         assertThat(checks.tick(now)).hasSize(1);
+    }
+
+    @Test
+    void instancesThatNeverAnswerLeaveHalfOfTheChecksUnderWayToOthers() {
+        checks = checks(new HealthTerms(100, 100, 10));
+        List<Instance> working = add(5, 1);
+        runAlone(2, instance -> Finding.PASSED);
+        List<Instance> silent = add(20, 60);
+        List<Instance> timedOut = new ArrayList<>();
+        for (int minute = 0; minute < 6; minute++) {
+            long passedBefore = checks.figures().passed();
+            List<HealthEffect> hanging = new ArrayList<>();
+            for (long endNanos = now + 60 * SECOND; now < endNanos; now += SECOND / 10) {
+                for (HealthEffect probe : checks.tick(now)) {
+                    if (working.contains(probe.instance())) {
+                        foundAlone(probe, Finding.PASSED);
+                    } else {
+                        hanging.add(probe);
+                    }
+                }
+            }
+            assertThat(checks.figures().passed() - passedBefore).isBetween(290L, 310L);
+            assertThat(hanging).hasSize(5).allSatisfy(probe -> foundAlone(probe, FAILED));
+            hanging.forEach(probe -> timedOut.add(probe.instance()));
+        }
+        assertThat(timedOut).as("each has its turn").containsAll(silent);
+
+        checks.watch(List.of(), now);
+        assertThat(checks.tick(now)).as("those that waited are gone too").isEmpty();
     }
 
     @Test
