@@ -9,6 +9,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ final class RegistryFeed implements HostFeed {
 
     private final RegistryClient registry;
     private final CallTarget target;
+    private final RefusalSpell refusals = new RefusalSpell();
     private volatile boolean told;
     private @Nullable Watch watch;
 
@@ -78,12 +80,19 @@ final class RegistryFeed implements HostFeed {
             @Override
             public void changed(A answer) {
                 told = true;
+                refusals.answered();
                 sink.listed(instances.of(answer), !degraded.of(answer));
             }
 
             @Override
             public void failed(RegistryException error) {
-                log.debug("hosts of {} can't be asked for at the moment: {}", target, error.getMessage());
+                // Unlike an outage it does not pass by itself, and a list that stands would hide it.
+                if (error instanceof Unauthorized
+                        && refusals.refused(registry.nanos().getAsLong())) {
+                    log.warn("the registry refuses to tell the hosts of {}: {}", target, error.getMessage());
+                } else {
+                    log.debug("hosts of {} can't be asked for at the moment: {}", target, error.getMessage());
+                }
                 sink.unheard(error);
                 if (told) {
                     return; // the last list stands
