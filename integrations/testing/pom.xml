@@ -24,6 +24,10 @@
       <artifactId>tagbahn-registry-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-registry-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>compile</scope>

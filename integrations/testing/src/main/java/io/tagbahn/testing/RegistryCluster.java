@@ -25,9 +25,11 @@ public final class RegistryCluster implements AutoCloseable {
 
     private final Path folder;
     private final List<String> addresses;
+    private final Map<String, String> further;
     private final List<Optional<Node>> nodes = new ArrayList<>();
 
-    private RegistryCluster(Path folder, List<String> addresses) {
+    private RegistryCluster(Path folder, List<String> addresses, Map<String, String> further) {
+        this.further = Map.copyOf(further);
         this.folder = folder;
         this.addresses = List.copyOf(addresses);
         addresses.forEach(any -> nodes.add(Optional.empty()));
@@ -35,7 +37,12 @@ public final class RegistryCluster implements AutoCloseable {
 
     /** So many nodes, all of them ready. */
     public static RegistryCluster start(Path folder, int size) {
-        RegistryCluster cluster = new RegistryCluster(folder, freeAddresses(size));
+        return start(folder, size, Map.of());
+    }
+
+    /** So many nodes with further settings, all of them ready. */
+    public static RegistryCluster start(Path folder, int size, Map<String, String> further) {
+        RegistryCluster cluster = new RegistryCluster(folder, freeAddresses(size), further);
         try {
             IntStream.range(0, size).forEach(cluster::start);
         } catch (RuntimeException e) {
@@ -85,6 +92,7 @@ public final class RegistryCluster implements AutoCloseable {
                 .mapToObj(addresses::get)
                 .toList();
         Map<String, String> settings = settings(folder, place, addresses.get(place), seeds);
+        settings.putAll(further);
         nodes.set(place, Optional.of(Node.start(NodeConfig.parse(settings))));
         await().atMost(READY_WITHIN)
                 .until(() -> nodes.stream()
@@ -96,7 +104,7 @@ public final class RegistryCluster implements AutoCloseable {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "node.id", "node-" + place,
                 "node.listen", address,
-                "node.data-dir", folder.resolve("node-" + place).toString(),
+                "node.data-dir", dataDirectory(folder, place).toString(),
                 "node.drain", "1s",
                 "cluster.listen", "127.0.0.1:0",
                 "cluster.settle", "1s",
@@ -107,6 +115,10 @@ public final class RegistryCluster implements AutoCloseable {
             settings.put("cluster.seeds", String.join(",", seeds));
         }
         return settings;
+    }
+
+    static Path dataDirectory(Path folder, int place) {
+        return folder.resolve("node-" + place);
     }
 
     /** Stops a node as an operator does: it hands over what it holds. */
