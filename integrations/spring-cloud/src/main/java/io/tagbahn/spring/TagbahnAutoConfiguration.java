@@ -46,7 +46,7 @@ public class TagbahnAutoConfiguration {
             config = config.withToken(TokenSource.file(properties.tokenFile()));
         }
         TagbahnProperties.Tls tls = properties.tls();
-        return tls.enabled()
+        return tls.wanted()
                 ? config.withTls(new TlsConfig(
                         Optional.ofNullable(tls.authorities()),
                         Optional.ofNullable(tls.certificate()),

@@ -52,7 +52,7 @@ public record TagbahnProperties(
     /**
      * Encryption of the connections to the registry.
      *
-     * @param enabled whether they are encrypted
+     * @param enabled whether they are encrypted where none of the files is given; with any of them they always are
      * @param authorities PEM file of the authorities that are believed; those of the JVM where absent
      * @param certificate PEM file of the certificate that is shown to nodes
      * @param key PEM file of its private key
@@ -61,7 +61,13 @@ public record TagbahnProperties(
             @DefaultValue("false") boolean enabled,
             @Nullable Path authorities,
             @Nullable Path certificate,
-            @Nullable Path key) {}
+            @Nullable Path key) {
+
+        /** Who names a file means encryption: the token must not travel in the clear for want of a second property. */
+        boolean wanted() {
+            return enabled || authorities != null || certificate != null || key != null;
+        }
+    }
 
     /**
      * Where an application runs.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
@@ -67,6 +68,19 @@ class TagbahnPropertiesTest {
         assertThat(config.lease().duration()).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.lease().closeTimeout()).isEqualTo(Duration.ofSeconds(1));
         assertThat(config.tls().orElseThrow().authorities()).contains(Path.of("ca.pem"));
+    }
+
+    @Test
+    void anyFileOfTlsIsEnoughToEncrypt() {
+        assertThat(tls(Map.of("tagbahn.tls.enabled", "true"))).contains(TlsConfig.defaults());
+        assertThat(tls(Map.of("tagbahn.tls.authorities", "ca.pem"))).contains(TlsConfig.trusting(Path.of("ca.pem")));
+        assertThat(tls(Map.of("tagbahn.tls.certificate", "own.pem", "tagbahn.tls.key", "own.key")))
+                .contains(TlsConfig.defaults().withCertificate(Path.of("own.pem"), Path.of("own.key")));
+        assertThatThrownBy(() -> tls(Map.of("tagbahn.tls.key", "own.key"))).hasMessageContaining("given together");
+    }
+
+    private static Optional<TlsConfig> tls(Map<String, String> given) {
+        return TagbahnAutoConfiguration.config(bound(given), "shop").tls();
     }
 
     @Test
