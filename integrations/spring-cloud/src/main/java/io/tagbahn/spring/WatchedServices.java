@@ -7,6 +7,7 @@ import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +49,9 @@ public final class WatchedServices implements AutoCloseable {
     /** One service: its instances as Spring sees them are made once for each change. */
     private static final class Service implements AutoCloseable {
         private final String id;
+        /** The first list, or a refusal that came before it: no wait would end that. */
+        private final CompletableFuture<List<Instance>> firstWord = new CompletableFuture<>();
+
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
 
@@ -55,7 +59,19 @@ public final class WatchedServices implements AutoCloseable {
 
         Service(String id, RegistryClient registry, CallTarget target) {
             this.id = id;
-            this.watch = InstanceWatch.of(registry, target, InstanceWatch.Listener.NONE);
+            this.watch = InstanceWatch.of(registry, target, new InstanceWatch.Listener() {
+                @Override
+                public void changed(List<Instance> instances) {
+                    firstWord.complete(instances);
+                }
+
+                @Override
+                public void failed(RegistryException why) {
+                    if (why instanceof Unauthorized) {
+                        firstWord.completeExceptionally(why);
+                    }
+                }
+            });
         }
 
         Optional<List<ServiceInstance>> instances() {
@@ -88,7 +104,7 @@ public final class WatchedServices implements AutoCloseable {
      * Who offers a service at the moment; empty where nobody does.
      *
      * @return may be cancelled, as Reactor does with what it has had; fails with a {@link RegistryException} where the registry
-     *     has not said anything within the time-out
+     *     has not said anything within the time-out, and at once with {@link Unauthorized} where it has only refused
      */
     public CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId) {
         Service service;
@@ -101,10 +117,8 @@ public final class WatchedServices implements AutoCloseable {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return service.watch
-                .first()
+        return service.firstWord
                 .thenApply(service::asSpring)
-                .toCompletableFuture()
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(failure(serviceId, error)));
     }
@@ -112,7 +126,8 @@ public final class WatchedServices implements AutoCloseable {
     /**
      * Who offers a service at the moment; waits for the registry where it has not been asked yet.
      *
-     * @throws RegistryException where the registry has not said anything within the time-out
+     * @throws RegistryException where the registry has not said anything within the time-out; Unauthorized at once where it
+     *     has only refused
      */
     public List<ServiceInstance> instances(String serviceId) {
         CompletableFuture<List<ServiceInstance>> answer = instancesAsync(serviceId);

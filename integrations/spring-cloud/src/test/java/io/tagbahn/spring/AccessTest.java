@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.tagbahn.model.NewToken;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.testing.GuardedRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.client.RestClient;
+
+/** Applications of Spring Boot and a node that wants tokens and TLS. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class AccessTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private GuardedRegistry registry;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        registry = GuardedRegistry.start(folder);
+        register("books", "10.0.0.5:8080");
+    }
+
+    private void register(String service, String address) {
+        registry.operator()
+                .register(service, address)
+                .registered()
+                .toCompletableFuture()
+                .join();
+    }
+
+    @AfterAll
+    void stop() {
+        registry.close();
+    }
+
+    private String authorities() {
+        return "--tagbahn.tls.authorities=" + registry.authority();
+    }
+
+    private ConfigurableApplicationContext consumer(String token) {
+        return Shop.consumer(
+                registry.address(), authorities(), token, "--tagbahn.discovery.timeout=" + PATIENCE.toMillis());
+    }
+
+    @Test
+    void anApplicationIsRegisteredAndCalledWithATokenAndAFileOfAuthorities() {
+        String token = "--tagbahn.token=" + registry.tokenFor("shop").token();
+        try (ConfigurableApplicationContext provider = Shop.provider(registry.address(), "a", authorities(), token);
+                ConfigurableApplicationContext consumer = consumer(token)) {
+            assertThat(provider.getBean(TagbahnServiceRegistry.class).kept()).hasSize(1);
+            RestClient client = consumer.getBean(RestClient.Builder.class).build();
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(client.get()
+                                    .uri("http://shop/who")
+                                    .retrieve()
+                                    .body(String.class))
+                            .isEqualTo("a"));
+        }
+    }
+
+    @Test
+    void aTokenForAnotherServiceIsRefusedUntilItIsReplaced(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("token"), registry.tokenFor("films").token());
+        try (ConfigurableApplicationContext consumer = consumer("--tagbahn.token-file=" + file)) {
+            DiscoveryClient blocking = consumer.getBean(DiscoveryClient.class);
+            assertThatThrownBy(() -> blocking.getInstances("books"))
+                    .isInstanceOfSatisfying(
+                            Unauthorized.class, e -> assertThat(e.reason()).isEqualTo(Unauthorized.Reason.NOT_ALLOWED));
+            assertThatThrownBy(() -> consumer.getBean(ReactiveDiscoveryClient.class)
+                            .getInstances("books")
+                            .blockLast())
+                    .isInstanceOf(Unauthorized.class);
+
+            Files.writeString(file, registry.tokenFor("books").token());
+            await().atMost(PATIENCE)
+                    .ignoreException(Unauthorized.class)
+                    .until(() -> blocking.getInstances("books").size() == 1);
+        }
+    }
+
+    @Test
+    void aRevokedTokenIsWarnedOfOnceAndTheLastListStands() {
+        register("maps", "10.0.0.6:8080");
+        NewToken token = registry.tokenFor("maps");
+        try (ConfigurableApplicationContext consumer = consumer("--tagbahn.token=" + token.token());
+                FeedLog log = new FeedLog()) {
+            DiscoveryClient client = consumer.getBean(DiscoveryClient.class);
+            assertThat(client.getInstances("maps")).hasSize(1);
+            log.events.clear();
+
+            registry.revoke(token);
+            register("maps", "10.0.0.7:8080"); // a watch is refused when its wait ends
+            await().atMost(PATIENCE).until(() -> log.events.size() >= 3);
+            assertThat(log.events)
+                    .filteredOn(event -> event.getLevel().equals(Level.WARN))
+                    .singleElement()
+                    .satisfies(event -> assertThat(event.getFormattedMessage())
+                            .contains("refuses", "maps")
+                            .doesNotContain(token.token()));
+            assertThat(client.getInstances("maps")).hasSize(1);
+            assertThatThrownBy(() -> client.getInstances("films"))
+                    .isInstanceOfSatisfying(
+                            Unauthorized.class, e -> assertThat(e.reason()).isEqualTo(Unauthorized.Reason.BAD_TOKEN));
+        }
+    }
+
+    /** What the client logs of its watches: a line for each failure. Made after the application, which resets the log. */
+    private static final class FeedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+        private final Queue<ILoggingEvent> events = new ConcurrentLinkedQueue<>();
+        private final Logger logger = (Logger) LoggerFactory.getLogger("io.tagbahn.client.calls.RegistryFeed");
+
+        FeedLog() {
+            start();
+            logger.setLevel(Level.DEBUG);
+            logger.addAppender(this);
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            events.add(event);
+        }
+
+        @Override
+        public void close() {
+            logger.detachAppender(this);
+            logger.setLevel(null);
+        }
+    }
+}
