@@ -6,6 +6,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
@@ -28,6 +29,7 @@ import org.springframework.context.annotation.Configuration;
             ReactiveCompositeDiscoveryClientAutoConfiguration.class
         })
 @ConditionalOnDiscoveryEnabled
+@ConditionalOnProperty(name = "tagbahn.enabled", matchIfMissing = true)
 @ConditionalOnBean(RegistryClient.class)
 public class TagbahnDiscoveryAutoConfiguration {
 

@@ -9,11 +9,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
 /** What the actuator shows of the registry, where it is present. */
 @AutoConfiguration(after = TagbahnRegistrationAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnProperty(name = "tagbahn.enabled", matchIfMissing = true)
 @ConditionalOnBean(RegistryClient.class)
 @ConditionalOnEnabledHealthIndicator("tagbahn")
 public class TagbahnHealthAutoConfiguration {

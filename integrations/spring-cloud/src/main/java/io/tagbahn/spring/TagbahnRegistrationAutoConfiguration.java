@@ -20,7 +20,9 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(
         after = {TagbahnAutoConfiguration.class, UtilAutoConfiguration.class},
         before = {ServiceRegistryAutoConfiguration.class, AutoServiceRegistrationAutoConfiguration.class})
-@ConditionalOnProperty(name = "spring.cloud.service-registry.enabled", matchIfMissing = true)
+@ConditionalOnProperty(
+        name = {"tagbahn.enabled", "spring.cloud.service-registry.enabled"},
+        matchIfMissing = true)
 @ConditionalOnBean(RegistryClient.class)
 public class TagbahnRegistrationAutoConfiguration {
 

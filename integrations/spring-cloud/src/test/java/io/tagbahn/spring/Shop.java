@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.client.RegistryClient;
 import io.tagbahn.testing.ChildProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,20 @@ final class Shop {
         RestClient.Builder balanced() {
             return RestClient.builder();
         }
+    }
+
+    /** Has a client of the registry that it makes itself. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class WithOwnClient {
+        @Bean
+        RegistryClient own(@Value("${tagbahn.registries}") String registries) {
+            return RegistryClient.connect(registries);
+        }
+    }
+
+    static ConfigurableApplicationContext withOwnClient(String registries, String... more) {
+        return run(WithOwnClient.class, WebApplicationType.NONE, registries, "none", more);
     }
 
     static ConfigurableApplicationContext provider(String registries, String version, String... more) {

@@ -255,6 +255,14 @@ class SpringCloudTest {
     }
 
     @Test
+    void aClientOfTheApplicationsOwnIsLeftAloneWhereItIsSwitchedOff() {
+        ConfigurableApplicationContext off = Shop.withOwnClient(cluster.addresses(), "--tagbahn.enabled=false");
+        opened.push(off);
+        assertThat(off.getBeansOfType(RegistryClient.class)).containsOnlyKeys("own");
+        assertThat(off.getBeanDefinitionNames()).noneMatch(name -> name.startsWith("tagbahn"));
+    }
+
+    @Test
     void nothingIsDoneWhereItIsSwitchedOff() {
         ConfigurableApplicationContext off = consumer("--tagbahn.enabled=false");
         assertThat(off.getBeansOfType(RegistryClient.class)).isEmpty();
