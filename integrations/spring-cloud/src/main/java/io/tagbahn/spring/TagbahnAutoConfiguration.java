@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.micrometer.tracing.Tracer;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.NodesConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.client.TraceSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /** The client of the registry, as {@link TagbahnProperties} say; a bean of the application's own stands instead. */
@@ -24,8 +29,21 @@ public class TagbahnAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    RegistryClient tagbahnRegistryClient(TagbahnProperties properties, Environment environment) {
-        return RegistryClient.connect(config(properties, environment.getProperty("spring.application.name")));
+    RegistryClient tagbahnRegistryClient(
+            TagbahnProperties properties, Environment environment, ObjectProvider<TraceSource> trace) {
+        return RegistryClient.connect(config(properties, environment.getProperty("spring.application.name"))
+                .withTrace(trace.getIfAvailable(() -> TraceSource.NONE)));
+    }
+
+    /** Has traces go on in the registry, where Micrometer Tracing is present. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Tracer.class)
+    static class Traced {
+        @Bean
+        @ConditionalOnMissingBean(TraceSource.class)
+        CurrentSpan tagbahnTraceSource(ObjectProvider<Tracer> tracers) {
+            return new CurrentSpan(tracers);
+        }
     }
 
     static RegistryClientConfig config(TagbahnProperties properties, @Nullable String applicationName) {

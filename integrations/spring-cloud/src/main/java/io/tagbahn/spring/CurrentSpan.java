@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.spring;
+
+import io.micrometer.tracing.TraceContext;
+import io.micrometer.tracing.Tracer;
+import io.tagbahn.client.TraceSource;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/** The span that Micrometer Tracing has on the calling thread, as the parent of calls to the registry. */
+final class CurrentSpan implements TraceSource, SmartInitializingSingleton {
+
+    private static final int TRACE_ID_DIGITS = 32;
+
+    private final ObjectProvider<Tracer> tracers;
+    private volatile Tracer tracer = Tracer.NOOP;
+
+    CurrentSpan(ObjectProvider<Tracer> tracers) {
+        this.tracers = tracers;
+    }
+
+    /** No earlier: a tracer that finds its collector through the registry needs the client to be made. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        tracer = tracers.getIfUnique(() -> Tracer.NOOP);
+    }
+
+    @Override
+    public Optional<String> traceParent() {
+        TraceContext span = tracer.currentTraceContext().context();
+        if (span == null || span.traceId().isEmpty()) {
+            return Optional.empty();
+        }
+        // A trace that began with B3 may have an id of 64 bits.
+        String zeros = "0".repeat(Math.max(0, TRACE_ID_DIGITS - span.traceId().length()));
+        String flags = Boolean.TRUE.equals(span.sampled()) ? "01" : "00";
+        return Optional.of("00-" + zeros + span.traceId() + "-" + span.spanId() + "-" + flags);
+    }
+}
