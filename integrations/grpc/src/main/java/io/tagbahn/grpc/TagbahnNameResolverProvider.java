@@ -6,10 +6,12 @@ import io.grpc.NameResolverProvider;
 import io.grpc.Uri;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Found by gRPC where this library is on the class path. Then the registry is the one of the target, or else of the
  * system property {@code tagbahn.registry}, of the environment variable {@code TAGBAHN_REGISTRY}, or at 127.0.0.1:21300, and
- * the token is in the file that {@code tagbahn.token-file} or {@code TAGBAHN_TOKEN_FILE} names. To choose more, register one
- * that has a client of yours:
+ * the token is in the file that {@code tagbahn.token-file} or {@code TAGBAHN_TOKEN_FILE} names. Connections are encrypted
+ * where {@code tagbahn.tls-ca} or {@code TAGBAHN_TLS_CA} names a file of authorities, or {@code tagbahn.tls} or
+ * {@code TAGBAHN_TLS} is {@code true}. To choose more, register one that has a client of yours:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(TagbahnNameResolverProvider.of(registry));
@@ -56,20 +59,33 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     }
 
     private static RegistryClient connect(String addresses) {
-        RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries(addresses);
-        return RegistryClient.connect(setting("tagbahn.token-file", "TAGBAHN_TOKEN_FILE")
-                .map(file -> config.withToken(TokenSource.file(Path.of(file))))
-                .orElse(config));
+        return RegistryClient.connect(config(addresses, System.getenv()));
     }
 
-    private static Optional<String> setting(String property, String variable) {
+    static RegistryClientConfig config(String addresses, Map<String, String> environment) {
+        RegistryClientConfig config = RegistryClientConfig.defaults()
+                .withRegistries(addresses)
+                .withToken(setting("tagbahn.token-file", "TAGBAHN_TOKEN_FILE", environment)
+                        .map(file -> TokenSource.file(Path.of(file)))
+                        .orElse(TokenSource.NONE));
+        return setting("tagbahn.tls-ca", "TAGBAHN_TLS_CA", environment)
+                .map(file -> TlsConfig.trusting(Path.of(file)))
+                .or(() -> setting("tagbahn.tls", "TAGBAHN_TLS", environment)
+                        .filter(Boolean::parseBoolean)
+                        .map(any -> TlsConfig.defaults()))
+                .map(config::withTls)
+                .orElse(config);
+    }
+
+    private static Optional<String> setting(String property, String variable, Map<String, String> environment) {
         return Optional.ofNullable(System.getProperty(property))
-                .or(() -> Optional.ofNullable(System.getenv(variable)))
+                .or(() -> Optional.ofNullable(environment.get(variable)))
                 .filter(text -> !text.isBlank());
     }
 
     private static String registryDefault() {
-        return setting("tagbahn.registry", "TAGBAHN_REGISTRY").orElse(RegistryClientConfig.REGISTRY_DEFAULT.toString());
+        return setting("tagbahn.registry", "TAGBAHN_REGISTRY", System.getenv())
+                .orElse(RegistryClientConfig.REGISTRY_DEFAULT.toString());
     }
 
     @Override
