@@ -34,6 +34,14 @@ final class RegistryStatus {
                 : Status.UNAVAILABLE;
     }
 
+    /** It may pass: a file of the token or of the authorities may be mounted later. */
+    static Status noClient(RuntimeException error, TagbahnTarget target) {
+        return Status.UNAVAILABLE
+                .withDescription(
+                        "there is no client to ask the registry for " + target.hosts() + ": " + error.getMessage())
+                .withCause(error);
+    }
+
     static Status nobody(TagbahnTarget target) {
         return Status.UNAVAILABLE.withDescription("there is no live instance of " + target.hosts());
     }

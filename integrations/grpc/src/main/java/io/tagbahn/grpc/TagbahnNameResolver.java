@@ -75,7 +75,18 @@ final class TagbahnNameResolver extends NameResolver {
     @Override
     public void start(Listener2 newListener) {
         listener = newListener;
-        Loan borrowed = lender.get();
+        borrowAndWatch();
+    }
+
+    private void borrowAndWatch() {
+        Loan borrowed;
+        try {
+            borrowed = lender.get();
+        } catch (RuntimeException e) {
+            // Thrown from here it would end the channel for good. Told of it, the channel refreshes, with back-off.
+            tell(StatusOr.fromStatus(RegistryStatus.noClient(e, target)), null);
+            return;
+        }
         loan = borrowed;
         try {
             watch = InstanceWatch.of(borrowed.client(), target.hosts(), new InstanceWatch.Listener() {
@@ -94,9 +105,16 @@ final class TagbahnNameResolver extends NameResolver {
         }
     }
 
-    /** Looks host names up again. The registry is not asked: whoever is watched needs no questions. */
+    /**
+     * Looks host names up again, or tries again for a client where there is none. The registry is not asked: whoever is
+     * watched needs no questions.
+     */
     @Override
     public void refresh() {
+        if (loan == null && listener != null && !shutdown) {
+            borrowAndWatch();
+            return;
+        }
         List<Instance> known = listed;
         // Not beside a look-up: with slow DNS and many failing connections, each would be overtaken by the next.
         if (known != null && answered == asked) {
