@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of events to one reader, in the form of the HTML standard (section 9.2, server-sent events).
@@ -28,9 +29,8 @@ final class EventStream implements StreamWaits.Waiter {
     private final SharedEvents shared;
     private final StreamWaits waits;
     private final Sink sink;
-    private String token = "";
-    /** Until the next event has been sent; the first is asked for before the stream is made. */
-    private boolean waiting = true;
+    /** The token of the last event, while the reader has not taken enough for another. */
+    private @Nullable String heldAt;
 
     private boolean ended;
 
@@ -51,31 +51,36 @@ final class EventStream implements StreamWaits.Waiter {
         this.sink = sink;
     }
 
-    /** Goes on if it has waited for its reader. */
+    /** Sends the first event, which was asked for already, and goes on. */
+    void begin(Event first) {
+        if (arrived(first)) {
+            waits.add(events, first.token(), this);
+        }
+    }
+
+    /** Goes on if it has waited for its reader, who has taken enough. */
     void goOn() {
-        if (!ended && !waiting && channel.isWritable()) {
-            waiting = true;
-            waits.add(events, token, this);
+        if (!ended && heldAt != null) {
+            waits.add(events, heldAt, this);
+            heldAt = null;
         }
     }
 
     @Override
-    public void arrived(Event event) {
-        if (ended) {
-            return;
-        }
-        token = event.token();
+    public boolean arrived(Event event) {
         Optional<Events.Data> data = event.data();
         ByteBuf bytes;
         try {
             bytes = data.isPresent() ? shared.bytes(event, data.get()) : Unpooled.wrappedBuffer(COMMENT);
         } catch (RuntimeException e) {
             failed(e);
-            return;
+            return false;
         }
         sink.send(bytes, data.isPresent());
-        waiting = false;
-        goOn();
+        if (!channel.isWritable()) {
+            heldAt = event.token();
+        }
+        return !ended && heldAt == null;
     }
 
     @Override
@@ -108,6 +113,6 @@ final class EventStream implements StreamWaits.Waiter {
     /** The reader is gone. */
     void abandon() {
         ended = true;
-        waits.remove(events, token, this);
+        waits.remove(this);
     }
 }

@@ -370,7 +370,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (of.isHead() || draining) {
             begins.end();
         } else {
-            begins.arrived(streaming.first());
+            begins.begin(streaming.first());
         }
         flush();
     }

@@ -6,20 +6,20 @@ import io.tagbahn.server.edge.http.Events.Event;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of one event loop that wait for their next events. Those that would ask the same wait together, and it is
  * asked once for all of them.
  *
- * <p>What waits outlives collections of the young generation, which stop all threads for as long as copying it takes:
- * a question for each of a thousand streams showed in the latency of lookups. Belongs to the loop.
+ * <p>They stay together from event to event, and nothing new is made for each that lasts: collections of the young
+ * generation stop all threads, the longer the more old objects point to new ones. Belongs to the loop.
  */
 // What is scheduled reports what fails to those who wait.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -33,17 +33,32 @@ final class StreamWaits {
 
     private final EventLoop loop;
     private final StreamTurns turns;
-    private final Map<Place, Set<Waiter>> waiting = new HashMap<>();
+    /** Those that wait at present; one whose members are being told is not among them. */
+    private final Map<Place, Group> waiting = new HashMap<>();
 
-    /** Is told one of the two for each time that it waits, in a turn of the loop. */
+    private final Map<Waiter, Group> groups = new HashMap<>();
+
+    /** Is told in turns of the loop. */
     interface Waiter {
-        void arrived(Event event);
+        /** @return whether it waits for the next one too */
+        boolean arrived(Event event);
 
+        /** Nothing more comes. */
         void failed(Throwable failure);
     }
 
     /** Where a stream stands. */
     private record Place(Object question, String token) {}
+
+    /** Streams that go from place to place together. */
+    private static final class Group {
+        private final Events events;
+        private final Set<Waiter> members = new LinkedHashSet<>();
+
+        Group(Events events) {
+            this.events = events;
+        }
+    }
 
     /** @param turns of that loop */
     StreamWaits(EventLoop loop, StreamTurns turns) {
@@ -51,37 +66,71 @@ final class StreamWaits {
         this.turns = turns;
     }
 
-    /** Has somebody told what comes behind a token. */
+    /** Has somebody told what comes behind a token, and behind that, until he has enough. */
     void add(Events events, String token, Waiter waiter) {
-        waiting.computeIfAbsent(new Place(events.question(), token), place -> {
-                    loop.schedule(() -> turns.add(() -> ask(events, place)), PAUSE.toNanos(), TimeUnit.NANOSECONDS);
-                    return new LinkedHashSet<>();
-                })
-                .add(waiter);
+        Group alone = new Group(events);
+        join(alone, waiter);
+        await(alone, token);
     }
 
-    /** Forgets one that waited, so that its connection doesn't stay in memory until the next event. */
-    void remove(Events events, String token, Waiter waiter) {
-        Set<Waiter> together = waiting.get(new Place(events.question(), token));
-        if (together != null) {
-            together.remove(waiter);
+    /** Tells somebody nothing more. */
+    void remove(Waiter waiter) {
+        Group group = groups.remove(waiter);
+        if (group != null) {
+            group.members.remove(waiter);
         }
     }
 
-    private void ask(Events events, Place place) {
-        CompletionStage<Event> next;
-        try {
-            next = events.source().next(Optional.of(place.token()), HEARTBEAT);
-        } catch (RuntimeException | Error e) { // else they would wait for ever
-            tell(place, null, e);
+    private void join(Group group, Waiter waiter) {
+        group.members.add(waiter);
+        groups.put(waiter, group);
+    }
+
+    private void await(Group group, String token) {
+        if (group.members.isEmpty()) {
             return;
         }
-        next.whenComplete((event, error) -> turns.add(() -> tell(place, event, error)));
+        Place place = new Place(group.events.question(), token);
+        Group there = waiting.putIfAbsent(place, group);
+        if (there == null) {
+            loop.schedule(() -> turns.add(() -> ask(group, place)), PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+        } else {
+            group.members.forEach(member -> join(there, member));
+        }
     }
 
-    private void tell(Place place, @Nullable Event event, @Nullable Throwable error) {
-        for (Waiter waiter : Objects.requireNonNull(waiting.remove(place))) {
-            turns.add(event != null ? () -> waiter.arrived(event) : () -> waiter.failed(Objects.requireNonNull(error)));
+    private void ask(Group group, Place place) {
+        CompletionStage<Event> next;
+        try {
+            next = group.events.source().next(Optional.of(place.token()), HEARTBEAT);
+        } catch (RuntimeException | Error e) { // else they would wait for ever
+            next = CompletableFuture.failedFuture(e);
+        }
+        next.whenComplete((event, error) -> turns.add(() -> {
+            waiting.remove(place);
+            if (error == null) {
+                tell(group, event);
+            } else {
+                fail(group, error);
+            }
+        }));
+    }
+
+    private void tell(Group group, Event event) {
+        for (Waiter member : group.members) {
+            turns.add(() -> {
+                if (group.members.contains(member) && !member.arrived(event)) {
+                    remove(member);
+                }
+            });
+        }
+        turns.add(() -> await(group, event.token()));
+    }
+
+    private void fail(Group group, Throwable failure) {
+        for (Waiter member : List.copyOf(group.members)) {
+            remove(member);
+            turns.add(() -> member.failed(failure));
         }
     }
 }
