@@ -48,6 +48,8 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- The one that Micrometer brings along. -->
+    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
@@ -136,6 +138,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus-metrics.version}</version>
       </dependency>
       <!-- A DNS client that shares nothing with our server: tests only. -->
       <dependency>

@@ -27,8 +27,6 @@
   <properties>
     <grpc.version>1.85.1</grpc.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <!-- That of Micrometer's registry for Prometheus. -->
-    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
     <!-- The newest line of Boot that runs on Java 17 together with a release of Spring Cloud; 3.5 and 2025.0 belong together. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>

@@ -9,12 +9,28 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.tagbahn.server.edge.CallMeters;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The series of calls, read from meters that cost a call nothing but a few increments. */
 final class CallSeries implements MultiCollector {
 
     private final CallMeters meters;
+    /** Made once: checking and sorting them is most of what collecting takes. */
+    private final Map<CallMeters.Meter, MeterLabels> labels = new ConcurrentHashMap<>();
+
+    private record MeterLabels(Labels times, Map<CallMeters.Outcome, Labels> ends) {
+        static MeterLabels of(CallMeters.Meter meter) {
+            Labels times = Labels.of("operation", meter.operation(), "protocol", meter.protocol());
+            Map<CallMeters.Outcome, Labels> ends = new EnumMap<>(CallMeters.Outcome.class);
+            for (CallMeters.Outcome outcome : CallMeters.Outcome.values()) {
+                ends.put(outcome, times.add("outcome", outcome.name().toLowerCase(Locale.ROOT)));
+            }
+            return new MeterLabels(times, ends);
+        }
+    }
 
     CallSeries(CallMeters meters) {
         this.meters = meters;
@@ -30,20 +46,14 @@ final class CallSeries implements MultiCollector {
                 .unit(Unit.SECONDS)
                 .help("How long calls took, from when they were read until they were answered.");
         for (CallMeters.Meter meter : meters.all()) {
-            for (CallMeters.Outcome outcome : CallMeters.Outcome.values()) {
-                ends.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                        .labels(Labels.of(
-                                "operation",
-                                meter.operation(),
-                                "outcome",
-                                outcome.name().toLowerCase(Locale.ROOT),
-                                "protocol",
-                                meter.protocol()))
-                        .value((double) meter.ended(outcome))
-                        .build());
-            }
+            MeterLabels of = labels.computeIfAbsent(meter, MeterLabels::of);
+            of.ends()
+                    .forEach((outcome, ofEnd) -> ends.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                            .labels(ofEnd)
+                            .value((double) meter.ended(outcome))
+                            .build()));
             times.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                    .labels(Labels.of("operation", meter.operation(), "protocol", meter.protocol()))
+                    .labels(of.times())
                     .classicHistogramBuckets(ClassicHistogramBuckets.of(CallMeters.Meter.ends(), meter.counts()))
                     .sum(meter.seconds())
                     .build());

@@ -13,9 +13,11 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tagbahn.server.edge.CallMeters;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -112,10 +114,18 @@ public final class Metrics implements AutoCloseable {
         registry.getPrometheusRegistry().register(new CallSeries(meters));
     }
 
-    /** Writes all series in a format that Prometheus reads. */
-    void write(String contentType, OutputStream out) throws IOException {
+    /**
+     * Writes all series in a format that Prometheus reads.
+     *
+     * @param between is run between the series of one name and those of the next, while they are collected
+     */
+    void write(String contentType, OutputStream out, Runnable between) throws IOException {
         process();
-        registry.scrape(out, contentType);
+        MetricSnapshots all = registry.getPrometheusRegistry().scrape(name -> {
+            between.run();
+            return true;
+        });
+        ExpositionFormats.init().findWriter(contentType).write(out, all);
     }
 
     /** All series of the registry itself as a table for people, in Markdown. */

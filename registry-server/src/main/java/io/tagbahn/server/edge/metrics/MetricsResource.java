@@ -49,7 +49,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private static final int IDLE_SECONDS = 60;
 
     /** The share of its time that the writer works beside many lookups. */
-    private static final int BUSY_DUTY_PERCENT = 25;
+    private static final int BUSY_DUTY_PERCENT = 10;
 
     private final Metrics metrics;
     private final Consumer<CallContext> entry;
@@ -58,6 +58,9 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private final LongSupplier ticker;
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), MetricsResource::thread);
+
+    /** Of the last answer; belongs to the writer. */
+    private int lastBytes;
 
     /**
      * Makes one.
@@ -129,19 +132,35 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         Pace pace = new Pace(ticker);
         // Others wait behind a writer that rests.
         int dutyPercent = isBusy.getAsBoolean() && writer.getQueue().isEmpty() ? BUSY_DUTY_PERCENT : 100;
-        ByteArrayOutputStream text = new ByteArrayOutputStream() {
-            @Override
-            public synchronized void write(byte[] bytes, int from, int length) {
-                pace.keep(dutyPercent);
-                super.write(bytes, from, length);
-            }
-        };
+        Runnable rest = () -> pace.keep(dutyPercent);
+        Text text = new Text(lastBytes + lastBytes / 16, rest);
         try {
-            metrics.write(type, text);
+            metrics.write(type, text, rest);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return ByteBuffer.wrap(text.toByteArray());
+        lastBytes = text.size();
+        return text.written();
+    }
+
+    /** An answer while it is written; it isn't copied, and seldom grows: garbage stops all threads. */
+    private static final class Text extends ByteArrayOutputStream {
+        private final Runnable between;
+
+        Text(int bytesExpected, Runnable between) {
+            super(bytesExpected);
+            this.between = between;
+        }
+
+        @Override
+        public synchronized void write(byte[] bytes, int from, int length) {
+            between.run();
+            super.write(bytes, from, length);
+        }
+
+        synchronized ByteBuffer written() {
+            return ByteBuffer.wrap(buf, 0, count);
+        }
     }
 
     /** Whether a list of types, as in RFC 9110 (12.5.1), names OpenMetrics and doesn't rule it out. */
