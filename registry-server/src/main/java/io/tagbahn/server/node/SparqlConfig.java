@@ -64,7 +64,7 @@ final class SparqlConfig {
                     1,
                     100,
                     "The same, where it is less, for a query that has worked for 50 ms while the node answers 100 lookups"
-                            + " a second or more over Thrift."));
+                            + " a second or more over Thrift. Until then it gets five times that."));
 
     private SparqlConfig() {}
 

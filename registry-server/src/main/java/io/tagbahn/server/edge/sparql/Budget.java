@@ -32,6 +32,9 @@ final class Budget {
     /** Work from which on a query counts as heavy. */
     private static final Duration HEAVY = Duration.ofMillis(50);
 
+    /** Beside lookups, a query that is not heavy yet may work so many times as much as one that is. */
+    private static final int LIGHT_TIMES = 5;
+
     private final SparqlTerms terms;
     private final LongSupplier ticker;
     private final Duration time;
@@ -93,11 +96,15 @@ final class Budget {
     /** To be called before what may take as long as thousands of steps. */
     void look() {
         checkTime();
-        boolean givesWay = terms.busyDutyPercent() < terms.dutyPercent()
-                && workedNanos >= HEAVY.toNanos()
-                && isBusy.getAsBoolean();
-        gaveWay |= givesWay;
-        workedNanos += pace.keep(givesWay ? terms.busyDutyPercent() : terms.dutyPercent());
+        int percent = dutyPercent();
+        gaveWay |= percent < terms.dutyPercent();
+        workedNanos += pace.keep(percent);
+    }
+
+    /** The share of its time that the query may work at present. */
+    int dutyPercent() {
+        int busyPercent = terms.busyDutyPercent() * (workedNanos < HEAVY.toNanos() ? LIGHT_TIMES : 1);
+        return busyPercent < terms.dutyPercent() && isBusy.getAsBoolean() ? busyPercent : terms.dutyPercent();
     }
 
     private void checkTime() {

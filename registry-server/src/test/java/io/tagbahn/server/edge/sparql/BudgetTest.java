@@ -17,8 +17,8 @@ class BudgetTest {
     private long nowNanos;
 
     @ParameterizedTest
-    @CsvSource({"true,55,true", "true,45,false", "false,55,false"})
-    void onlyAHeavyQueryOnABusyNodeGivesWayAndIsToldSo(boolean busy, int workMillis, boolean givesWay) {
+    @CsvSource({"true,10,15", "true,55,3", "false,10,25", "false,55,25"})
+    void queryOnABusyNodeGivesWayTheMoreTheHeavierItIsAndIsToldSo(boolean busy, int workMillis, int dutyPercent) {
         Budget budget = new Budget(SparqlTerms.defaults(), () -> busy, () -> nowNanos, Duration.ofMillis(workMillis));
 
         assertThatThrownBy(() -> {
@@ -30,7 +30,8 @@ class BudgetTest {
                 .isInstanceOf(QueryCancelledException.class);
 
         assertThat(String.valueOf(budget.failure().orElseThrow().getMessage()).contains("sparql.busy-duty-percent"))
-                .isEqualTo(givesWay);
+                .isEqualTo(busy);
+        assertThat(budget.dutyPercent()).isEqualTo(dutyPercent);
     }
 
     @Test
@@ -41,9 +42,7 @@ class BudgetTest {
             budget.stepForAll();
         }
         budget.look();
-        nowNanos += 10 * TURN_NANOS;
 
-        assertThatThrownBy(budget::look).isInstanceOf(QueryCancelledException.class);
-        assertThat(budget.failure().orElseThrow()).hasMessageNotContaining("gave way");
+        assertThat(budget.dutyPercent()).isEqualTo(15);
     }
 }
