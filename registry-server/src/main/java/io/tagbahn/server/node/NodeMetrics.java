@@ -285,7 +285,9 @@ final class NodeMetrics {
     private void addWatches() {
         metrics.gauge("tagbahn_watch_questions", "Different questions that are watched.", () -> watches.targets());
         metrics.gauge(
-                "tagbahn_watch_readers", "Calls that wait for changes of their answers.", () -> watches.readers());
+                "tagbahn_watch_readers",
+                "Calls that wait for changes of their answers; streams that wait as one are one.",
+                () -> watches.readers());
         metrics.gauge("tagbahn_watch_bytes", "Memory that questions and their answers take.", () -> watches.bytes());
     }
 

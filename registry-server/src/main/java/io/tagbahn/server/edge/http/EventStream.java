@@ -72,7 +72,7 @@ final class EventStream implements StreamWaits.Waiter {
         ByteBuf bytes;
         try {
             bytes = data.isPresent() ? shared.bytes(event, data.get()) : Unpooled.wrappedBuffer(COMMENT);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // else the stream would go on without this event
             failed(e);
             return false;
         }

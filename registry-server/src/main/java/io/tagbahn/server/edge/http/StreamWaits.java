@@ -26,10 +26,13 @@ import java.util.concurrent.TimeUnit;
 final class StreamWaits {
 
     /** How often a reader hears that the stream goes on. */
-    static final Duration HEARTBEAT = Duration.ofSeconds(15);
+    private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /** For so long after an event the next is not asked for: what changes faster is merged. */
-    static final Duration PAUSE = Duration.ofMillis(50);
+    /** For so long after an event the next is not asked for, and the longer the more streams there are to be told. */
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private static final Duration PAUSE_PER_STREAM = Duration.ofNanos(100_000);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     private final EventLoop loop;
     private final StreamTurns turns;
@@ -93,7 +96,9 @@ final class StreamWaits {
         Place place = new Place(group.events.question(), token);
         Group there = waiting.putIfAbsent(place, group);
         if (there == null) {
-            loop.schedule(() -> turns.add(() -> ask(group, place)), PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+            long pauseNanos =
+                    Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
+            loop.schedule(() -> turns.add(() -> ask(group, place)), pauseNanos, TimeUnit.NANOSECONDS);
         } else {
             group.members.forEach(member -> join(there, member));
         }

@@ -51,6 +51,9 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     /** The share of its time that the writer works beside many lookups. */
     private static final int BUSY_DUTY_PERCENT = 10;
 
+    /** So long after a request nothing rests any more: one that is cold or held up would else take seconds. */
+    private static final Duration RESTING_MAX = Duration.ofMillis(200);
+
     private final Metrics metrics;
     private final Consumer<CallContext> entry;
     private final Supplier<CompletionStage<?>> refresh;
@@ -111,28 +114,34 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         }
         entry.accept(request.context());
         String type = prefersOpenMetrics(request.header("accept").orElse("")) ? OPEN_METRICS_TYPE : TEXT_TYPE;
+        long askedNanos = ticker.getAsLong();
         CompletableFuture<?> fresh = refresh.get()
                 .handle((known, error) -> true)
                 .toCompletableFuture()
                 .copy()
                 .completeOnTimeout(true, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        return fresh.thenCompose(known -> written(type));
+        return fresh.thenCompose(known -> written(type, askedNanos));
     }
 
-    private CompletionStage<WebResponse> written(String type) {
+    private CompletionStage<WebResponse> written(String type, long askedNanos) {
         try {
-            return CompletableFuture.supplyAsync(() -> new WebResponse(200, type, text(type), Map.of()), writer);
+            return CompletableFuture.supplyAsync(
+                    () -> new WebResponse(200, type, text(type, askedNanos), Map.of()), writer);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new Overloaded(
                     "too many wait for the metrics", Signal.RETRY_AFTER, Optional.of(Duration.ofSeconds(1))));
         }
     }
 
-    private ByteBuffer text(String type) {
+    private ByteBuffer text(String type, long askedNanos) {
         Pace pace = new Pace(ticker);
-        // Others wait behind a writer that rests.
-        int dutyPercent = isBusy.getAsBoolean() && writer.getQueue().isEmpty() ? BUSY_DUTY_PERCENT : 100;
-        Runnable rest = () -> pace.keep(dutyPercent);
+        boolean busy = isBusy.getAsBoolean();
+        Runnable rest = () -> {
+            // Others wait behind a writer that rests.
+            if (busy && writer.getQueue().isEmpty() && ticker.getAsLong() - askedNanos < RESTING_MAX.toNanos()) {
+                pace.keep(BUSY_DUTY_PERCENT);
+            }
+        };
         Text text = new Text(lastBytes + lastBytes / 16, rest);
         try {
             metrics.write(type, text, rest);
