@@ -2,6 +2,7 @@
 package io.tagbahn.server.access;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
@@ -28,8 +29,8 @@ public final class Demands {
 
     private static final int SHOWN_CHARS_MAX = 200;
 
-    /** {@code serviceName/host:port}, as {@link io.tagbahn.model.InstanceId#of} makes it. */
-    private static final Pattern USUAL_ID = Pattern.compile("(.+)/[^/]+:\\d{1,5}");
+    /** {@code serviceName/host:port}, as {@link InstanceId#of} makes it; a URL is none. */
+    private static final Pattern USUAL_ID = Pattern.compile("(.*[^/])/[^/]+:\\d{1,5}");
 
     /** Of any token that holds: what clients need to find their way about the nodes. */
     public static final Demand ANY_TOKEN = (caller, closure) -> {
@@ -143,12 +144,14 @@ public final class Demands {
     private static Demand register(Instance instance, List<Tag> tags, boolean areAll) {
         return (caller, closure) -> {
             caller.need(Scope.REGISTER);
+            if (isForeign(caller, instance.id())) {
+                throw caller.refusal("may not register the id '" + instance.id()
+                        + "', which has the form of another service's: it is limited" + of(caller.limits()));
+            }
             if (!caller.isUnlimited()) {
-                outside(caller, instance, tags, areAll, closure)
-                        .or(() -> foreignId(caller, instance))
-                        .ifPresent(what -> {
-                            throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
-                        });
+                outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
+                    throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
+                });
             }
         };
     }
@@ -200,16 +203,12 @@ public final class Demands {
     }
 
     /**
-     * The id of an instance, for people, where it is one that instances of another service get by themselves. Statuses and
-     * generations outlive an instance: whoever took such an id could keep its service out.
+     * Whether an id is one that instances of a service outside a caller's limits get by themselves. Statuses and generations
+     * outlive an instance: whoever took such an id could keep its service out.
      */
-    private static Optional<String> foreignId(Principal caller, Instance instance) {
-        Matcher usual = USUAL_ID.matcher(instance.id().value());
-        boolean isForeign =
-                caller.limits().isOfNames() && usual.matches() && !Reach.holdsName(caller.limits(), usual.group(1));
-        return isForeign
-                ? Optional.of("the id '" + instance.id() + "', which is of another service")
-                : Optional.empty();
+    public static boolean isForeign(Principal caller, InstanceId id) {
+        Matcher usual = USUAL_ID.matcher(id.value());
+        return caller.limits().isOfNames() && usual.matches() && !Reach.holdsName(caller.limits(), usual.group(1));
     }
 
     /** Whether a caller may see an entry, under one of its tags or names, in a listing. */

@@ -99,22 +99,23 @@ final class CallGate {
      */
     <T> CompletionStage<T> admitted(CallContext context, Demand demand, Duration usual, CallBy<T> call) {
         try {
-            admit(context);
+            checkPhase();
+            // Before the deadline: who may not call is told so, and written down as such, however late he says he is.
             Principal caller = caller(context, demand);
+            if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
+                throw late();
+            }
             return call.start(ticker.getAsLong() + nanos(context.deadline().orElse(usual)), caller);
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void admit(CallContext context) {
+    private void checkPhase() {
         switch (phase) {
             case READY -> {}
             case STARTING -> throw new NotReady("the node is starting", Optional.of(NOT_READY_RETRY));
             case STOPPING -> throw new NotReady("the node is stopping: ask another", Optional.empty());
-        }
-        if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
-            throw late();
         }
     }
 

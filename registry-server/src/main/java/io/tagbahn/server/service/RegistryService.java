@@ -195,7 +195,7 @@ public final class RegistryService {
                 (deadlineNanos, caller) -> touching(caller, lease.instanceId(), deadlineNanos, known -> {
                     // Whoever may touch some instances only can't keep others from registering later.
                     boolean ahead = !caller.isUnlimited() && lease.generation() > gate.epochMillis();
-                    return known.isEmpty() && ahead
+                    return known.isEmpty() && (ahead || Demands.isForeign(caller, lease.instanceId()))
                             ? CompletableFuture.completedFuture(null)
                             : cluster.get().coordinator().deregister(lease, deadlineNanos);
                 }));

@@ -150,7 +150,7 @@ class DemandsTest {
     @Test
     void idThatAnotherServiceGetsByItselfIsNotTaken() {
         Instance till = Instance.of(new ServiceName("till"), HostPort.parse("10.0.0.1:80"));
-        for (String id : List.of("shop-1/10.0.0.1:80", "payments/1", "10.0.0.1:80")) {
+        for (String id : List.of("shop-1/10.0.0.1:80", "payments/1", "10.0.0.1:80", "http://10.0.0.1:80")) {
             Demands.register(till.withId(new InstanceId(id)), List.of()).check(SHOP, () -> CLOSURE);
         }
         Demand foreign = Demands.register(till.withId(new InstanceId("payments/10.0.0.1:80")), List.of());

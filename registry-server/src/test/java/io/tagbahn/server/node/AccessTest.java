@@ -411,6 +411,11 @@ class AccessTest {
         operator.register(new RegisterQuery(instance("later", "payments", "10.0.0.1", 80), List.of())
                 .setGeneration(ahead - 1_000));
         assertThat(operator.discover("payments")).isEqualTo(1);
+        String usual = "payments/10.0.0.1:80";
+        long past = ahead - 600_000;
+        shop.deregister(usual, past);
+        operator.register(
+                new RegisterQuery(instance(usual, "payments", "10.0.0.1", 80), List.of()).setGeneration(past - 1));
         operator.deregister("other", ahead);
         assertThatThrownBy(() ->
                         operator.register(new RegisterQuery(instance("other", "payments", "10.0.0.1", 80), List.of())

@@ -140,6 +140,14 @@ class AuditTest {
             assertThatThrownBy(() -> stranger.setStatus("i1")).isInstanceOf(Unauthorized.class);
             operator.create(new TokenQuery(List.of(Scope.READ)).setLimits(new TokenLimits().setNames(List.of("shop"))));
             operator.revoke(first.token().id());
+            StatusQuery late = new StatusQuery("i1", InstanceStatus.DRAINING)
+                    .setContext(operator.context().setDeadlineMillis(0));
+            assertThatThrownBy(() -> operator.calls.call(
+                            "setStatus",
+                            new Discovery.setStatus_args(late),
+                            Discovery.setStatus_result::new,
+                            done -> ""))
+                    .isInstanceOf(Unauthorized.class);
         }
 
         List<JsonNode> written = written();
@@ -148,10 +156,9 @@ class AuditTest {
                 .containsExactly("bootstrapToken", "createToken", "revokeToken");
         assertThat(written.get(1).get("limited").asText()).isEqualTo("to names [shop]");
         assertThat(written.get(2).get("who").asText()).isEqualTo(first.token().id());
-        assertThat(read(Files.readString(folder.resolve("denied.log")))
-                        .get("who")
-                        .asText())
-                .isEqualTo("anonymous");
+        assertThat(Files.readAllLines(folder.resolve("denied.log")))
+                .extracting(line -> read(line).get("who").asText())
+                .containsExactly("anonymous", first.token().id());
     }
 
     @Test

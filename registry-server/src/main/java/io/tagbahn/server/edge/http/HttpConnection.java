@@ -235,7 +235,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             kept = channel.alloc().compositeBuffer(1_024);
             body = kept;
         }
-        kept.addComponent(true, bytes.retain());
+        // A copy: a byte that is kept where it came would keep all that was read with it, uncounted.
+        kept.addComponent(true, bytes.copy());
         return true;
     }
 
@@ -308,11 +309,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         sinceNanos = shared.ticker.getAsLong();
         shared.counters.closed("refused");
         send(of, response).addListener(sent -> {
+            // Not closed at once: the answer would be lost where bytes of the request are still on their way.
             if (channel instanceof SocketChannel socket && !shared.isEncrypted()) {
-                // Not at once: the answer would be lost where bytes of the request are still on their way.
                 socket.shutdownOutput();
-            } else {
-                channel.close();
             }
         });
         channel.flush();
