@@ -53,6 +53,12 @@ class AuditTest {
                 .toList();
     }
 
+    private Node wantingTokens(Token.Made first) throws IOException {
+        TokenInbox.of(folder).put(first.token());
+        return Node.start(NodeConfig.parse(
+                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+    }
+
     private static JsonNode read(String line) {
         try {
             return new ObjectMapper().readTree(line);
@@ -110,9 +116,7 @@ class AuditTest {
     @Test
     void firstTokenIsWrittenDownAndSoIsWhatItDeregisters() throws IOException {
         Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
-        TokenInbox.of(folder).put(first.token());
-        try (Node node = Node.start(NodeConfig.parse(Map.of(
-                        "node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+        try (Node node = wantingTokens(first);
                 AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
             await().until(() -> Files.exists(folder.resolve("audit.log")));
             operator.deregister("i1", operator.register("i1", "books").getGeneration());
@@ -131,9 +135,7 @@ class AuditTest {
     @Test
     void strangersWriteToAFileOfTheirOwnAndATokenThatRevokesItselfIsNamed() throws IOException {
         Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
-        TokenInbox.of(folder).put(first.token());
-        try (Node node = Node.start(NodeConfig.parse(Map.of(
-                        "node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+        try (Node node = wantingTokens(first);
                 AccessCaller stranger = new AccessCaller(node, null);
                 AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
             await().until(() -> Files.exists(folder.resolve("audit.log")));

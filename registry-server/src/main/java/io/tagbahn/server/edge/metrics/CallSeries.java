@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class CallSeries implements MultiCollector {
 
     private final CallMeters meters;
-    /** Made once: checking and sorting them is most of what collecting takes. */
+    /** Made once: the library checks and sorts labels each time that they are made. */
     private final Map<CallMeters.Meter, MeterLabels> labels = new ConcurrentHashMap<>();
 
     private record MeterLabels(Labels times, Map<CallMeters.Outcome, Labels> ends) {
