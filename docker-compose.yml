@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three nodes and a service that is registered with them:
+# Three nodes and a sample service:
 #
 #   docker-compose up --build --detach
 #   docker-compose exec node-1 tagbahn members
 #   docker-compose exec node-2 tagbahn discover --name books
 #   docker-compose stop
 #
-# From the machine itself the nodes answer at 127.0.0.1:21300, :21310 and :21320, and over HTTP at :8500, :8510 and :8520.
+# On the host, the nodes serve Thrift at 127.0.0.1:21300, :21310 and :21320, and HTTP at :8500, :8510 and :8520.
 
 x-service: &service
   image: tagbahn
@@ -27,10 +27,10 @@ x-service: &service
 x-node: &node
   <<: *service
   mem_limit: 512m
-  # A node that stops has the others take over what it holds first.
+  # A stopping node first hands its data over to the others.
   stop_grace_period: 45s
   healthcheck:
-    # Exit code 0 once the node is ready: started, joined, and filled with what it owns.
+    # Exits with 0 once the node has joined and copied its share of the data.
     test: ["CMD", "tagbahn", "node", "--registry", "127.0.0.1:21300", "--timeout", "3s"]
     interval: 10s
     timeout: 10s
@@ -51,11 +51,11 @@ services:
       - --seed=node-2:21300
       - --seed=node-3:21300
       - --data-dir=/var/lib/tagbahn
-      # Nodes talk to each other unencrypted, at port 21301: nothing but these containers is on their network, and the
-      # port is not published. With hosts of others in between, give them keys instead (docs/cluster.md).
+      # Traffic between nodes (port 21301) is not encrypted: the port is not published, and only these containers are on
+      # the network. On a shared network, use cluster keys instead (docs/security.md).
       - --set=cluster.plain=true
-      # Open: whoever reaches port 21300 or 8500 may read and change everything. They are published on the loopback alone.
-      # On a network of others: tls.cert, tls.key and tokens instead (docs/access.md).
+      # Anyone who can reach port 21300 or 8500 has full access, so both are published on the loopback interface only.
+      # On a shared network, use tls.cert, tls.key and tokens instead (docs/security.md).
       - --set=access.mode=open
     ports: ["127.0.0.1:21300:21300", "127.0.0.1:8500:8500"]
     volumes: ["node-1:/var/lib/tagbahn"]
@@ -96,8 +96,8 @@ services:
     ports: ["127.0.0.1:21320:21300", "127.0.0.1:8520:8500"]
     volumes: ["node-3:/var/lib/tagbahn"]
 
-  # Stands for a service of yours: it registers, keeps its lease, and deregisters when it is stopped. A service in Java
-  # does the same through the client library, one in another language over Thrift.
+  # A stand-in for your service: it registers, renews its lease, and deregisters when it stops. A real service uses
+  # the Java client, the HTTP API or the Thrift API.
   sample:
     <<: *service
     hostname: sample
@@ -116,7 +116,7 @@ services:
       node-2: {condition: service_healthy}
       node-3: {condition: service_healthy}
     healthcheck:
-      # Exit code 0 where an instance of it is found.
+      # Exits with 0 if an instance is found.
       test: ["CMD", "tagbahn", "discover", "--name", "books", "--timeout", "3s"]
       interval: 10s
       timeout: 10s

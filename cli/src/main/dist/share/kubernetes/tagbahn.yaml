@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three nodes in a Kubernetes cluster, with TLS and tokens for clients, and keys for what nodes tell each other.
+# Three nodes on Kubernetes, with TLS and tokens for clients and cluster keys for traffic between nodes.
 #
 #   tagbahn keys init keys
 #   kubectl create namespace registry
@@ -9,9 +9,8 @@
 #   kubectl -n registry apply -f tagbahn.yaml
 #   kubectl -n registry exec tagbahn-0 -- tagbahn token bootstrap --data-dir /var/lib/tagbahn    # the first token
 #
-# The certificate has to hold for tagbahn.registry.svc, and for *.tagbahn-nodes.registry.svc.cluster.local, under which
-# single nodes are reached. The image is built from a checkout (docker build -t tagbahn .) and pushed to where the cluster
-# finds it.
+# The certificate must cover tagbahn.registry.svc and, for individual nodes, *.tagbahn-nodes.registry.svc.cluster.local.
+# Build the image in a checkout (docker build -t tagbahn .), push it to your registry, and set "image" below.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,7 +22,7 @@ spec:
     - {name: thrift, port: 21300, targetPort: thrift}
     - {name: https, port: 8500, targetPort: http}
 ---
-# The nodes by name, for each other and for clients: also before they are ready, since they join through it.
+# A DNS name for each node. It includes pods that are not ready, because nodes use these names to join.
 apiVersion: v1
 kind: Service
 metadata:
@@ -43,7 +42,7 @@ kind: PodDisruptionBudget
 metadata:
   name: tagbahn
 spec:
-  # Nodes go one after the other, so that each can hand over.
+  # Evict one node at a time, so that each can hand over its data.
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: tagbahn}
@@ -56,7 +55,7 @@ metadata:
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
-  # All at once: the first one waits for nobody, the others join it.
+  # Start all pods together; they find each other through the seeds.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: tagbahn}
@@ -64,7 +63,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: tagbahn}
     spec:
-      # cluster.handover + node.drain, and a little more.
+      # Longer than cluster.handover + node.drain.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -97,14 +96,14 @@ spec:
             - --set=tls.key=/etc/tagbahn/tls/tls.key
             - --set=access.mode=tokens
             - --set=http.listen=0.0.0.0:8500
-            # What callers can make a node hold has to fit the limit of memory below, half of which is heap.
+            # Request buffers must fit within the memory limit below, half of which is heap.
             - --set=rpc.inbound-bytes=48MiB
             - --set=http.body-bytes=16MiB
             - --set=http.inbound-bytes=32MiB
             - --set=http.outbound-bytes=32MiB
             - --set=sparql.copy-bytes=64MiB
           env:
-            # Seconds for which the JVM remembers the address of a name; otherwise 30.
+            # Cache DNS results for 5 s instead of 30 s.
             - name: TAGBAHN_JVM_OPTS
               value: -Dsun.net.inetaddr.ttl=5
             - name: POD_NAME
@@ -124,12 +123,12 @@ spec:
             httpGet: {path: /health/live, port: http, scheme: HTTPS}
             periodSeconds: 10
             failureThreshold: 6
-          # Ready once it holds its share of the data; until then it takes no calls.
+          # A node is ready once it has copied its share of the data.
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTPS}
-            # A pod comes back at a new address, and the next may go only once the others have found it. The old one is
-            # remembered by the cluster's DNS (30 s as a rule), then by the JVM (5 s), then by the node (10 s).
-            # Not minReadySeconds: evictions ignore it, and so may rollouts of Parallel pods (kubernetes#119234).
+            # A restarted pod has a new address, and the next pod must not stop until the other nodes have found it. The old
+            # address is cached by the cluster's DNS (usually 30 s), then the JVM (5 s), then the node (10 s).
+            # minReadySeconds would not do: evictions ignore it, and so may rollouts of Parallel pods (kubernetes#119234).
             initialDelaySeconds: 50
             periodSeconds: 2
           resources:
