@@ -51,6 +51,6 @@ VOLUME /var/lib/tagbahn
 EXPOSE 21300 8500 21301/tcp 21301/udp
 # The launcher becomes the JVM: it is process 1 and gets SIGTERM, on which a node leaves its cluster in order. That takes
 # up to cluster.handover + node.drain (35 s): stop with docker stop --time 45.
-# On addresses of others a node starts with TLS and tokens, or where access.mode=open is said (docs/access.md).
+# On addresses of others a node starts with TLS and tokens, or where access.mode=open is said (docs/security.md).
 ENTRYPOINT ["tagbahn"]
 CMD ["serve", "--listen", "0.0.0.0:21300", "--set", "http.listen=0.0.0.0:8500", "--data-dir", "/var/lib/tagbahn"]

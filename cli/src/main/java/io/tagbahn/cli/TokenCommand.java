@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "docs/access.md tells about scopes and limits.",
+            "docs/security.md tells about scopes and limits.",
             "",
             "Example:",
             "  tagbahn token bootstrap --out operator"

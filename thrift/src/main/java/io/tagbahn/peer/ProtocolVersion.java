@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 
 /**
  * The version of what the nodes of a cluster say to each other and work out alike, each for itself. Nodes of different
- * versions refuse each other; decision 15 says what makes a new one.
+ * versions refuse each other; docs/architecture.md says what makes a new one.
  */
 public final class ProtocolVersion {
 

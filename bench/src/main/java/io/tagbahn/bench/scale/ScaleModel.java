@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 final class ScaleModel {
 
-    /** Owners of a record; see decision 7. */
+    /** Owners of a record; see docs/architecture.md. */
     private static final int HOMES = 3;
 
     private static final int SAMPLES = 200;

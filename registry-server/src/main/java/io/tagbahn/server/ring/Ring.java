@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ring {
 
-    /** Points of a member of usual weight; docs/decisions/0006-ring.md has the figures. */
+    /** Points of a member of usual weight; shares deviate by about 1/sqrt(points). */
     public static final int POINTS_USUAL = 512;
 
     private static final Comparator<RingMember> BY_ID = Comparator.comparing(RingMember::id);

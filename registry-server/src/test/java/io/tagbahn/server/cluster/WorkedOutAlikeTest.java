@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What nodes of version 1 of the protocol work out each for itself, and have to agree on: who owns what, and hashes by which
- * they compare what they hold. A change by which this fails needs a new version (docs/decisions/0015-versions.md): nodes of
+ * they compare what they hold. A change by which this fails needs a new version (docs/architecture.md): nodes of
  * the build before would look things up where they are not.
  */
 class WorkedOutAlikeTest {

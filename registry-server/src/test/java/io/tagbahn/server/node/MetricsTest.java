@@ -117,15 +117,15 @@ class MetricsTest {
 
     @Test
     void documentedTableIsTheOneInForce() throws IOException {
-        assertThat(Files.readString(DOCS.resolve("metrics.md")))
-                .as("docs/metrics.md holds this table")
+        assertThat(Files.readString(DOCS.resolve("monitoring.md")))
+                .as("docs/monitoring.md holds this table")
                 .contains(node.seriesTable());
     }
 
     @Test
     void allSeriesAreThereBeforeAnythingHasHappened() throws IOException {
         Matcher documented =
-                Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\|").matcher(Files.readString(DOCS.resolve("metrics.md")));
+                Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\|").matcher(Files.readString(DOCS.resolve("monitoring.md")));
         Set<String> wanted = documented.results().map(row -> row.group(1)).collect(Collectors.toSet());
 
         assertThat(wanted).hasSizeGreaterThan(60);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Prints what membership costs and how fast it is in simulated clusters; the figures of
- * docs/decisions/0005-membership-engine.md. Arguments: sizes, by default 3, 10, 100.
+ * Prints what membership costs and how fast it is in simulated clusters.
+ * Arguments: sizes, by default 3, 10, 100.
  */
 public final class MembershipFigures {
 
