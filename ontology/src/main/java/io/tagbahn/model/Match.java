@@ -19,10 +19,21 @@ public record Match(String tag, Degree degree, int distance, List<String> explan
             .thenComparingInt(Match::distance)
             .thenComparing(Match::tag, Text.CODE_POINT_ORDER);
 
+    /** The N-Triples comment that ends an explanation step if a reasoner derived it and no ontology states it. */
+    public static final String DERIVED = " # derived";
+
     public Match {
         if (distance < 0) {
             throw new IllegalArgumentException("distance " + distance + " < 0");
         }
         explanation = List.copyOf(explanation);
+    }
+
+    /** The steps of the explanation that a reasoner derived, without the {@link #DERIVED} comment. */
+    public List<String> derivedSteps() {
+        return explanation.stream()
+                .filter(step -> step.endsWith(DERIVED))
+                .map(step -> step.substring(0, step.length() - DERIVED.length()))
+                .toList();
     }
 }

@@ -74,7 +74,7 @@ final class AxiomReader {
         return !subjectIsOwn && !objectIsOwn;
     }
 
-    private boolean isOwn(String name) {
+    boolean isOwn(String name) {
         if (Axiom.isBlank(name)) {
             return true;
         }

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
@@ -34,12 +35,14 @@ public final class Closure {
     private static final String EXCHANGED = " (exchanged)";
 
     private final String version;
+    private final OntologyScope scope;
     private final List<String> warnings;
     private final boolean hasOntologies;
     private final Map<String, Integer> nodes = new HashMap<>();
     private final List<String> names = new ArrayList<>();
     private final Set<String> mentioned = new HashSet<>();
     private final List<Axiom> axioms;
+    private final Set<Axiom> derived;
     private final Hierarchy terms;
     private final Hierarchy predicates;
     private final boolean hasSwaps;
@@ -48,11 +51,12 @@ public final class Closure {
     private final Map<String, Set<String>> domains = new HashMap<>();
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
-    private Closure(Collection<Ontology> ontologies, OntologyScope scope) {
+    private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
+        this.derived = Set.copyOf(derived);
         List<Ontology> ordered = new ArrayList<>(ontologies);
         ordered.sort(Comparator.comparing((Ontology o) -> o.iri().value()));
         List<String> allWarnings = new ArrayList<>();
-        List<Axiom> allAxioms = new ArrayList<>();
+        List<Axiom> allAxioms = new ArrayList<>(derived);
         Set<Iri> seen = new HashSet<>();
         for (int i = 0; i < ordered.size(); i++) {
             Ontology ontology = ordered.get(i);
@@ -76,6 +80,7 @@ public final class Closure {
         this.axioms = allAxioms.stream().distinct().sorted().toList();
         this.warnings = List.copyOf(allWarnings);
         this.hasOntologies = !ordered.isEmpty();
+        this.scope = scope;
         this.version = version(ordered, scope);
         for (Axiom axiom : axioms) {
             number(axiom.subject());
@@ -106,7 +111,7 @@ public final class Closure {
 
     /** All axioms of a set of ontologies. */
     public static Closure of(Collection<Ontology> ontologies) {
-        return new Closure(ontologies, OntologyScope.EVERYTHING);
+        return of(ontologies, OntologyScope.EVERYTHING);
     }
 
     /**
@@ -115,7 +120,12 @@ public final class Closure {
      * @throws IllegalArgumentException where two of them have the same IRI
      */
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope) {
-        return new Closure(ontologies, scope);
+        return new Closure(ontologies, scope, List.of());
+    }
+
+    /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
+    static Closure withDerived(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
+        return new Closure(ontologies, scope, derived);
     }
 
     /** No ontology at all: every term matches itself. */
@@ -126,6 +136,11 @@ public final class Closure {
     /** Identifies the set of ontologies and the scope: equal exactly where these are. */
     public String version() {
         return version;
+    }
+
+    /** The scope that this closure was compiled under. */
+    public OntologyScope scope() {
+        return scope;
     }
 
     /** For people: axioms that were left out, and those about terms of other ontologies. */
@@ -386,8 +401,10 @@ public final class Closure {
         }
     }
 
-    Axiom axiom(int index) {
-        return axioms.get(index);
+    /** An axiom as a step of an explanation. */
+    String step(int index) {
+        Axiom axiom = axioms.get(index);
+        return derived.contains(axiom) ? axiom.ntriples() + Match.DERIVED : axiom.ntriples();
     }
 
     private void number(String name) {

@@ -99,7 +99,7 @@ final class Explanation {
 
     private void append(List<Integer> path) {
         for (int axiom : path) {
-            axioms.add(closure.axiom(axiom).ntriples());
+            axioms.add(closure.step(axiom));
         }
     }
 }

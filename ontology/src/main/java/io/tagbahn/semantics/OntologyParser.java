@@ -161,7 +161,7 @@ public final class OntologyParser {
         };
     }
 
-    private static String sha256(byte[] document) {
+    static String sha256(byte[] document) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(document));
         } catch (NoSuchAlgorithmException e) {

@@ -97,7 +97,7 @@ record StatedAxioms(
         }
     }
 
-    private static String name(Node node) {
+    static String name(Node node) {
         return node.isBlank() ? "_:" + node.getBlankNodeLabel() : node.getURI();
     }
 

@@ -6,12 +6,15 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.ReasoningLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -28,11 +31,18 @@ final class OntologyCopy {
     /** How often documents of which the registry tells another version are looked at again before they come into force. */
     private static final int MISMATCHES_MAX = 10;
 
+    private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
+
     private final ClientRuntime runtime;
     private final RegistryOntologies registry;
     private final Duration every;
     private final Executor compiling;
+    private final Optional<Reasoning> reasoning;
     private final Consumer<Closure> listener;
+    private final Consumer<InvalidArgument> failureListener;
+    /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
+    private volatile OptionalLong retryNanos = OptionalLong.empty();
+
     private Map<String, Ontology> known = new HashMap<>();
     private OntologyScope scope = OntologyScope.EVERYTHING;
     private volatile Optional<String> version = Optional.empty();
@@ -46,8 +56,17 @@ final class OntologyCopy {
     /**
      * @param compiling reads documents and compiles, and tells the listener
      * @param listener is told again where it fails
+     * @param failureListener called instead of the listener if the reasoner fails on a version
      */
-    OntologyCopy(ClientRuntime runtime, Duration every, Executor compiling, Consumer<Closure> listener) {
+    OntologyCopy(
+            ClientRuntime runtime,
+            Duration every,
+            Executor compiling,
+            Optional<Reasoning> reasoning,
+            Consumer<Closure> listener,
+            Consumer<InvalidArgument> failureListener) {
+        this.reasoning = reasoning;
+        this.failureListener = failureListener;
         this.runtime = runtime;
         this.registry = new RegistryOntologies(runtime);
         this.every = every;
@@ -62,6 +81,10 @@ final class OntologyCopy {
     private void look() {
         if (closed || runtime.isClosed()) {
             return;
+        }
+        if (retryNanos.isPresent() && runtime.nanos().getAsLong() - retryNanos.getAsLong() >= 0) {
+            retryNanos = OptionalLong.empty();
+            version = Optional.empty();
         }
         CompletionStage<Boolean> looked = runtime.guard()
                 .read((node, context) -> node.status(context))
@@ -105,7 +128,9 @@ final class OntologyCopy {
                 return registry.getting(info.iri())
                         .thenApplyAsync(
                                 document -> {
-                                    so.add(SemanticIndex.parsed(document));
+                                    Ontology parsed = SemanticIndex.parse(document);
+                                    // A reasoner needs all triples.
+                                    so.add(reasoning.isPresent() ? parsed : parsed.condensed());
                                     return so;
                                 },
                                 compiling);
@@ -144,13 +169,26 @@ final class OntologyCopy {
                 return false;
             }
             if (!version.equals(Optional.of(closure.version()))) {
-                listener.accept(closure);
+                publish(ontologies, closure);
                 version = Optional.of(closure.version()); // once it was taken in
             }
         } catch (InvalidArgument e) {
             log.warn("the registry's ontologies can't be compiled here", e);
         }
         return true;
+    }
+
+    private void publish(List<Ontology> ontologies, Closure stated) {
+        retryNanos = OptionalLong.empty();
+        try {
+            listener.accept(reasoning.isPresent() ? reasoning.get().compile(ontologies, stated.scope()) : stated);
+        } catch (InvalidArgument e) {
+            log.warn("reasoning failed for ontology version {}: {}", stated.version(), e.getMessage());
+            if (e.field().equals(ReasoningLimits.TIME)) {
+                retryNanos = OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos());
+            }
+            failureListener.accept(e);
+        }
     }
 
     void close() {

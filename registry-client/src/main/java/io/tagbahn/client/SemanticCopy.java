@@ -7,6 +7,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -24,55 +27,57 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovery by meaning out of a copy: all tags of the registry are kept here and inferred over, and so are the hosts for
- * what has been asked before, each kept up to date by calls that wait for changes. The flow of the thesis, at the speed of a
- * look into memory.
+ * Semantic discovery from a local replica. It mirrors all tags of the registry, matches queries against them in memory,
+ * and watches the hosts of every query that it has answered. A repeated query makes no remote call.
  *
  * <pre>{@code
- * try (SemanticCopy works = SemanticCopy.of(registry)) {
- *     works.discover("http://example.org/obras#Obra").matches(); // asks the registry for the hosts
- *     works.discover("http://example.org/obras#Obra").matches(); // asks nobody
+ * try (SemanticCopy products = SemanticCopy.of(registry)) {
+ *     products.discover("http://example.org/shop#Product").matches(); // fetches the hosts
+ *     products.discover("http://example.org/shop#Product").matches(); // from memory
  * }
  * }</pre>
  *
- * <p>Answers may be as old as a change takes to arrive here. Inference and compiling run on a thread of the copy's own,
- * {@code tagbahn-client-copy}. Safe for use by many threads; one copy for each process is enough.
+ * <p>Results lag the registry by the time that a change takes to arrive. Matching runs on the thread {@code
+ * tagbahn-client-copy}. Thread-safe; one copy per process is enough.
  */
 public final class SemanticCopy implements AutoCloseable {
 
-    /** Queries of which the hosts are kept; past it, that of which the last use is longest ago is let go of. */
+    /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
     static final int HELD_MAX = 1_000;
 
-    /** Tasks that wait for the thread: one for all entries, one for the ontologies, some for each query. */
+    /** Queue capacity of a thread: one task for the entries, one for the ontologies, and a few per query. */
     private static final int WAITING_MAX = 10 * HELD_MAX;
 
-    /** How often it is looked whether the registry's ontologies have changed. */
+    /** How often the registry's ontology version is polled. */
     private static final Duration ONTOLOGIES_EVERY = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(SemanticCopy.class);
 
     private final ClientRuntime runtime;
-    private final ThreadPoolExecutor thread;
+    private final ThreadPoolExecutor thread = singleThread("tagbahn-client-copy");
+
+    /** Parses ontologies and waits for the reasoner, so that queries are answered meanwhile. */
+    private final ThreadPoolExecutor compiler = singleThread("tagbahn-client-ontologies");
+
     private final EntryCopy entries;
     private final Optional<OntologyCopy> ontologies;
     private final Map<MatchQuery, HeldAnswer> held = new ConcurrentHashMap<>();
+
+    /** Completes when the tags have arrived and the first ontology version has been compiled or has failed. */
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
     private volatile TagIndex index;
     private volatile boolean hasEntries;
     private volatile boolean hasOntologies;
+    private volatile @Nullable InvalidArgument reasoningFailure;
 
-    private SemanticCopy(ClientRuntime runtime, Optional<Closure> given) {
+    private SemanticCopy(ClientRuntime runtime, Optional<Closure> given, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
-        this.thread =
-                new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread made = new Thread(task, "tagbahn-client-copy");
-                    made.setDaemon(true);
-                    return made;
-                });
         this.index = TagIndex.empty(given.orElseGet(Closure::empty));
         this.hasOntologies = given.isPresent();
         this.entries = new EntryCopy(
@@ -81,25 +86,67 @@ public final class SemanticCopy implements AutoCloseable {
                 (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
         this.ontologies = given.isPresent()
                 ? Optional.empty()
-                : Optional.of(new OntologyCopy(runtime, ONTOLOGIES_EVERY, thread, this::changed));
+                : Optional.of(new OntologyCopy(
+                        runtime,
+                        ONTOLOGIES_EVERY,
+                        compiler,
+                        reasoning,
+                        closure -> runOnThread(() -> changed(closure)),
+                        failure -> runOnThread(() -> failed(failure))));
         entries.start();
         ontologies.ifPresent(OntologyCopy::start);
     }
 
-    /** A copy that follows the registry's ontologies. It is filled from now on; the first answers wait for that. */
+    private static ThreadPoolExecutor singleThread(String name) {
+        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
+            Thread made = new Thread(task, name);
+            made.setDaemon(true);
+            return made;
+        });
+    }
+
+    /** Creates a copy that follows the registry's ontologies. It loads in the background; the first queries wait for it. */
     public static SemanticCopy of(RegistryClient client) {
-        return new SemanticCopy(client.runtime(), Optional.empty());
+        return new SemanticCopy(client.runtime(), Optional.empty(), Optional.empty());
     }
 
-    /** A copy over these ontologies, whatever those of the registry are. */
+    /** Creates a copy that uses the given ontologies instead of the registry's. */
     public static SemanticCopy of(RegistryClient client, Collection<Ontology> ontologies) {
-        return new SemanticCopy(client.runtime(), Optional.of(Closure.of(ontologies)));
+        return fixed(client, Closure.of(ontologies));
     }
-
-    // ------------------------------------------------------------ asking
 
     /**
-     * What the pattern asks for or a kind of it, explained.
+     * Creates a copy that infers with a Jena reasoner or model.
+     *
+     * <p>A reasoner runs in the background, once per version of the registry's ontologies. Queries use the previous version
+     * until it finishes; see {@link #reasoningFailure} for what happens if it fails. A model replaces the registry's
+     * ontologies, and is compiled before this method returns.
+     *
+     * @throws InvalidArgument if reasoning over a model exceeds a limit or a rule fails
+     */
+    public static SemanticCopy of(RegistryClient client, Reasoning reasoning) {
+        return reasoning.hasModel()
+                ? of(client, List.of(), reasoning)
+                : new SemanticCopy(client.runtime(), Optional.empty(), Optional.of(reasoning));
+    }
+
+    /**
+     * Creates a copy that runs a Jena reasoner over the given ontologies. Blocks until reasoning has finished.
+     *
+     * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
+     */
+    public static SemanticCopy of(RegistryClient client, Collection<Ontology> ontologies, Reasoning reasoning) {
+        return fixed(client, reasoning.compile(ontologies));
+    }
+
+    private static SemanticCopy fixed(RegistryClient client, Closure closure) {
+        return new SemanticCopy(client.runtime(), Optional.of(closure), Optional.empty());
+    }
+
+    // ------------------------------------------------------------ queries
+
+    /**
+     * Finds the instances whose tags match a pattern or specialise it, with explanations.
      *
      * @param pattern a concept IRI, or a statement whose terms may be {@code *}
      */
@@ -108,34 +155,66 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
-     * The live instances whose tags answer a query.
+     * Finds the live instances whose tags match a query.
      *
-     * @throws RegistryException where it is not known here and the registry can't be asked
+     * @throws RegistryException if the result is not in memory and the registry call fails
+     * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public SemanticAnswer discover(MatchQuery query) {
         HeldAnswer known = held.get(query);
         if (known != null) {
             Optional<SemanticAnswer> answer = known.answer();
             if (answer.isPresent()) {
-                return answer.get();
+                return flagIfOutdated(answer.get());
             }
         }
         return runtime.awaitQuery(asked(query));
     }
 
-    /** Without blocking, {@link #discover(MatchQuery)}. */
+    /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
         return runtime.callbacks().on(asked(query));
     }
 
-    private CompletableFuture<SemanticAnswer> asked(MatchQuery query) {
-        return ready.thenCompose(done -> held(query).first())
-                .exceptionallyCompose(error -> Failures.unwrap(error) instanceof InvalidArgument
-                        ? askedForHosts(query)
-                        : CompletableFuture.failedFuture(Failures.of(error)));
+    /**
+     * The reason why the reasoner failed on the registry's current ontologies, if it did.
+     *
+     * <p>Until a later run succeeds, results come from the last version that worked, are {@linkplain
+     * SemanticAnswer#degraded degraded}, and carry this reason as a diagnostic. If no version has worked, queries throw it.
+     */
+    public Optional<InvalidArgument> reasoningFailure() {
+        return Optional.ofNullable(reasoningFailure);
     }
 
-    /** Where the hosts are too many to be watched. */
+    private SemanticAnswer flagIfOutdated(SemanticAnswer answer) {
+        InvalidArgument failure = reasoningFailure;
+        if (failure == null) {
+            return answer;
+        }
+        List<String> diagnostics = new ArrayList<>(answer.diagnostics());
+        diagnostics.add(
+                "using outdated ontologies, because reasoning over the current ones failed: " + failure.getMessage());
+        return new SemanticAnswer(answer.matches(), answer.ontologyVersion(), true, diagnostics, answer.freshness());
+    }
+
+    private void requireOntologies() {
+        InvalidArgument failure = reasoningFailure;
+        if (failure != null && !hasOntologies) {
+            throw failure;
+        }
+    }
+
+    private CompletableFuture<SemanticAnswer> asked(MatchQuery query) {
+        return ready.thenRun(this::requireOntologies)
+                .thenCompose(done -> held(query)
+                        .first()
+                        .exceptionallyCompose(error -> Failures.unwrap(error) instanceof InvalidArgument
+                                ? askedForHosts(query)
+                                : CompletableFuture.failedFuture(Failures.of(error))))
+                .thenApply(this::flagIfOutdated);
+    }
+
+    /** Fetches the hosts directly, for a result that is too large to watch. */
     private CompletableFuture<SemanticAnswer> askedForHosts(MatchQuery query) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
@@ -171,19 +250,25 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
-    /** Waits until all tags are here; false where that took longer. */
+    /**
+     * Waits until the tags and ontologies are loaded.
+     *
+     * @return false if the wait timed out
+     * @throws InvalidArgument if the reasoner has failed on every ontology version so far
+     */
     public boolean awaitReady(Duration most) throws InterruptedException {
         try {
             ready.get(most.toNanos(), TimeUnit.NANOSECONDS);
+            requireOntologies();
             return true;
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("nothing fails it", e);
+            throw new IllegalStateException("the ready future never fails", e);
         }
     }
 
-    /** How many tags are here, plain names not counted. */
+    /** The number of mirrored tags, not counting service names. */
     public int size() {
         return index.size();
     }
@@ -193,35 +278,54 @@ public final class SemanticCopy implements AutoCloseable {
         return index.closure().version();
     }
 
-    // ------------------------------------------------------------ following; on the copy's thread
+    // ------------------------------------------------------------ updates, on the copy's thread
 
     private void changed(List<String> added, List<String> removed) {
         index = index.with(
                 SemanticIndex.tagsOf(Set.copyOf(added), Set.of()), SemanticIndex.tagsOf(Set.copyOf(removed), Set.of()));
         hasEntries = true;
-        told();
+        refreshQueries();
     }
 
     private void changed(Closure closure) {
         index = index.on(closure);
         hasOntologies = true;
-        log.debug("inferring with the ontologies {}", closure.version());
-        told();
+        log.debug("inferring with ontology version {}", closure.version());
+        refreshQueries();
+        reasoningFailure = null;
     }
 
-    private void told() {
-        if (hasEntries && hasOntologies) {
+    private void failed(InvalidArgument failure) {
+        reasoningFailure = failure;
+        refreshQueries();
+    }
+
+    /** Hands an update to the copy's thread and waits for it, so that the mirror can retry an update that fails. */
+    private void runOnThread(Runnable update) {
+        try {
+            thread.submit(update).get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the copy is closed");
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    private void refreshQueries() {
+        if (hasEntries && (hasOntologies || reasoningFailure != null)) {
             ready.complete(null);
             new ArrayList<>(held.values()).forEach(each -> each.refresh(index));
         }
     }
 
-    /** Follows the registry no longer. */
+    /** Stops following the registry, and cancels a running reasoner. */
     @Override
     public void close() {
         entries.close();
         ontologies.ifPresent(OntologyCopy::close);
         held.values().forEach(HeldAnswer::close);
+        compiler.shutdownNow();
         thread.shutdownNow();
     }
 }

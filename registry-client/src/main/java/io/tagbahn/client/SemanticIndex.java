@@ -6,7 +6,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.OntologyDocument;
-import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
@@ -18,6 +17,7 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,32 +32,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovery by meaning, with the inference in the client, in the flow of the thesis (chapter 5): fetch all entries of the
- * registry, infer which of them satisfy the query, ask {@code tagDiscover} for the hosts of those.
+ * Semantic discovery with inference in the client: lists all tags, selects those that match a query, and fetches their
+ * hosts with one {@code tagDiscover}. This is the flow of the thesis, chapter 5.
  *
  * <pre>{@code
- * Ontology obras = new OntologyParser().parse(new Iri("http://example.org/obras"), RdfFormat.TURTLE, bytes);
- * SemanticIndex index = SemanticIndex.over(registry, obras);
- * index.discover("<http://example.org/obras#Obra>").matches();
+ * SemanticIndex index = SemanticIndex.over(registry);                // the built-in closure
+ * SemanticIndex owl = SemanticIndex.over(registry, Reasoning.owl()); // plus Jena's OWL reasoner
+ * owl.discover("http://example.org/shop#Product").matches();
  * }</pre>
  *
- * <p>The ontologies are read and compiled once, by Jena and on top of it; Jena has to be on the class path for this class
- * only. Entries are fetched for each query, or used again up to {@code inference.tagsMaxAge}; what has not changed since
- * the fetch before is not indexed again. Inference runs on the thread {@code tagbahn-client-inference}. Safe for use by
- * many threads.
+ * <p>The ontologies are compiled once, when the index is created; this needs Jena on the class path. Tags are fetched for
+ * each query, or reused for up to {@code inference.tagsMaxAge}, and only changed tags are indexed again. Matching runs on
+ * the thread {@code tagbahn-client-inference}. Thread-safe.
  */
 public final class SemanticIndex {
 
     private static final Logger log = LoggerFactory.getLogger(SemanticIndex.class);
 
-    /** All entries of the registry as of one moment, compiled. */
+    /** The indexed entries of the registry at one point in time. */
     private record Snapshot(TagIndex index, Set<String> entries, boolean degraded, long fetchedAtNanos) {}
 
     private final ClientRuntime runtime;
     private final InferenceConfig config;
     private final Closure closure;
     private final Object lock = new Object();
-    /** The newest snapshot, or the fetching of one that others may share; guarded by the lock. */
+    /** The newest snapshot, or a fetch in progress that queries may share. Guarded by the lock. */
     private CompletableFuture<Snapshot> newest;
 
     private SemanticIndex(ClientRuntime runtime, Closure closure) {
@@ -69,41 +68,66 @@ public final class SemanticIndex {
                 TagIndex.empty(closure), Set.of(), false, runtime.nanos().getAsLong() - longAgo.toNanos()));
     }
 
-    /** Discovery through a client, over these ontologies; compiles them, which takes milliseconds to a second. */
+    /** Creates an index over the given ontologies. Compiling them takes from milliseconds to a second. */
     public static SemanticIndex over(RegistryClient client, Ontology... ontologies) {
         return over(client, List.of(ontologies));
     }
 
     /**
-     * Discovery through a client, over these ontologies.
+     * Creates an index over the given ontologies.
      *
-     * @throws IllegalArgumentException where two of them have the same IRI
+     * @throws IllegalArgumentException if two of them have the same IRI
      */
     public static SemanticIndex over(RegistryClient client, Collection<Ontology> ontologies) {
         return over(client, Closure.of(ontologies));
     }
 
-    /** Discovery through a client, over ontologies that are compiled already. */
+    /** Creates an index over ontologies that are already compiled. */
     public static SemanticIndex over(RegistryClient client, Closure closure) {
         return new SemanticIndex(client.runtime(), closure);
     }
 
     /**
-     * Discovery through a client, over the ontologies that the registry holds now; later changes of them are not followed.
+     * Creates an index over the registry's current ontologies. It does not follow later changes; {@link SemanticCopy} does.
      *
-     * @throws RegistryException where they can't be had
+     * @throws RegistryException if the ontologies cannot be fetched
      */
     public static SemanticIndex over(RegistryClient client) {
-        OntologyParser parser = new OntologyParser();
-        List<Ontology> ontologies = new ArrayList<>();
-        for (OntologyInfo info : client.ontologies().list()) {
-            OntologyDocument document = client.ontologies().get(info.iri());
-            ontologies.add(parser.parse(info.iri(), RdfFormat.ofMediaType(document.mediaType()), document.document()));
-        }
-        return over(client, inScope(ontologies, client.status().ontologyVersion()));
+        return over(client, inScope(fetchOntologies(client), client.status().ontologyVersion()));
     }
 
-    /** The documents under the scope by which they come to a version; everything where they come to it under none. */
+    /**
+     * Creates an index that infers with a Jena reasoner or model. A reasoner runs over the registry's current ontologies;
+     * a model replaces them. Blocks until reasoning has finished.
+     *
+     * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
+     * @throws RegistryException if the ontologies cannot be fetched
+     */
+    public static SemanticIndex over(RegistryClient client, Reasoning reasoning) {
+        if (reasoning.hasModel()) {
+            return over(client, List.of(), reasoning);
+        }
+        List<Ontology> ontologies = fetchOntologies(client);
+        Closure stated = inScope(ontologies, client.status().ontologyVersion());
+        return over(client, reasoning.compile(ontologies, stated.scope()));
+    }
+
+    /**
+     * Creates an index that runs a Jena reasoner over the given ontologies. Blocks until reasoning has finished.
+     *
+     * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
+     */
+    public static SemanticIndex over(RegistryClient client, Collection<Ontology> ontologies, Reasoning reasoning) {
+        return over(client, reasoning.compile(ontologies));
+    }
+
+    private static List<Ontology> fetchOntologies(RegistryClient client) {
+        return client.ontologies().list().stream()
+                .map(info -> parse(client.ontologies().get(info.iri())))
+                .toList();
+    }
+
+    /** Compiles under the scope that yields the registry's version, or with all axioms if no scope does. */
     private static Closure inScope(Collection<Ontology> ontologies, String version) {
         for (OntologyScope scope : OntologyScope.values()) {
             Closure closure = Closure.of(ontologies, scope);
@@ -114,32 +138,31 @@ public final class SemanticIndex {
         return Closure.of(ontologies);
     }
 
-    static Ontology parsed(OntologyDocument document) {
+    static Ontology parse(OntologyDocument document) {
         return new OntologyParser()
-                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document())
-                .condensed();
+                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document());
     }
 
     /**
-     * What the pattern asks for or a kind of it, explained.
+     * Finds the instances whose tags match a pattern or specialise it, with explanations.
      *
      * @param pattern a concept IRI, or a statement whose terms may be {@code *}
-     * @throws InvalidArgument where the text is no pattern
+     * @throws InvalidArgument if the pattern is malformed
      */
     public SemanticAnswer discover(String pattern) {
         return discover(MatchQuery.of(TagPattern.parse(pattern)).explained());
     }
 
     /**
-     * The live instances whose tags answer a query.
+     * Finds the live instances whose tags match a query. If nothing matches, the result is empty.
      *
-     * @throws RegistryException where the registry can't be asked; finding nothing is an answer without matches
+     * @throws RegistryException if the registry call fails
      */
     public SemanticAnswer discover(MatchQuery query) {
         return runtime.awaitQuery(answer(query));
     }
 
-    /** Without blocking, {@link #discover(MatchQuery)}. */
+    /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
         return runtime.callbacks().on(answer(query));
     }
@@ -188,7 +211,7 @@ public final class SemanticIndex {
         return done.isCompletedExceptionally() ? Optional.empty() : Optional.of(done.join());
     }
 
-    /** The index of the page's entries, made of the one before by what has changed. */
+    /** Indexes the page's entries by applying the differences to the previous snapshot. */
     private Snapshot compiled(Optional<Snapshot> base, NamesPage page, long now) {
         Set<String> entries = new HashSet<>(page.names());
         Set<String> before = base.map(Snapshot::entries).orElse(Set.of());
@@ -205,15 +228,15 @@ public final class SemanticIndex {
                 try {
                     tags.add(Tag.parse(entry));
                 } catch (InvalidArgument e) {
-                    // A registry of a later version may know kinds of tags that this one doesn't.
-                    log.debug("left out an entry that is no tag", e);
+                    // A newer registry may support kinds of tags that this client does not.
+                    log.debug("skipping an entry that is not a valid tag", e);
                 }
             }
         }
         return tags;
     }
 
-    // ------------------------------------------------------------ inferring, and asking for hosts
+    // ------------------------------------------------------------ matching and host lookup
 
     private CompletableFuture<MatchResult> inferred(Snapshot snapshot, MatchQuery query) {
         return CompletableFuture.completedFuture(snapshot)
@@ -228,7 +251,7 @@ public final class SemanticIndex {
         return answer(result, hosts, closure.version(), snapshot.degraded());
     }
 
-    /** Tags that nobody carries any more, since the entries were fetched, are left out. */
+    /** Omits tags that have lost their last instance since the entries were fetched. */
     static SemanticAnswer answer(MatchResult result, TagPeers hosts, String ontologyVersion, boolean degraded) {
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Match;
 import java.util.List;
 
 /**
@@ -20,5 +21,10 @@ public record SemanticMatch(
     public SemanticMatch {
         explanation = List.copyOf(explanation);
         instances = List.copyOf(instances);
+    }
+
+    /** The steps of the explanation that a reasoner derived, without the {@link Match#DERIVED} comment that marks them. */
+    public List<String> derivedSteps() {
+        return new Match(tag, degree, distance, explanation).derivedSteps();
     }
 }

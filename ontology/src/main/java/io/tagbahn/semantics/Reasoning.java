@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.rdf.model.Model;
+import org.apache.jena.reasoner.InfGraph;
+import org.apache.jena.reasoner.Reasoner;
+import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
+import org.apache.jena.reasoner.rulesys.OWLMicroReasonerFactory;
+import org.apache.jena.reasoner.rulesys.RDFSRuleReasonerFactory;
+import org.apache.jena.sparql.graph.GraphFactory;
+import org.apache.jena.sys.JenaSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects the Jena reasoner, rules or model that a client infers with. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * SemanticIndex.over(registry, Reasoning.owl());                                // the registry's ontologies
+ * SemanticIndex.over(registry, Reasoning.of(new GenericRuleReasoner(rules)));
+ * SemanticIndex.over(registry, Reasoning.of(infModel));                         // this model instead
+ * }</pre>
+ *
+ * <p>The reasoner runs once per ontology version, over the ontologies only. Its conclusions (subclass, subproperty, type,
+ * equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a {@link Closure}, so queries never call Jena.
+ * Tags are not asserted, domain and range assign no types, and {@code owl:imports} is not followed.
+ *
+ * <p>Jena's types appear here, not in the client's signatures, so that a client that does not infer needs no Jena.
+ */
+public final class Reasoning {
+
+    private static final Logger log = LoggerFactory.getLogger(Reasoning.class);
+
+    private static final int CLASSES_LOGGED_MAX = 10;
+
+    static {
+        JenaSystem.init();
+    }
+
+    private final Optional<RuleSet> rules;
+    private final Optional<Graph> model;
+    private final ReasoningLimits limits;
+
+    private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits) {
+        this.rules = rules;
+        this.model = model;
+        this.limits = limits;
+    }
+
+    /** Jena's RDFS reasoner. */
+    public static Reasoning rdfs() {
+        return of(RDFSRuleReasonerFactory.theInstance().create(null));
+    }
+
+    /** Jena's OWL Micro reasoner. */
+    public static Reasoning owl() {
+        return of(OWLMicroReasonerFactory.theInstance().create(null));
+    }
+
+    /**
+     * Reads a file in Jena's rule syntax: UTF-8 or UTF-16, at most 1 MiB, without {@code @include}.
+     *
+     * @throws InvalidArgument if the file is unreadable or broken; the message gives the file, the line and the cause
+     */
+    public static Reasoning rules(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return rules(file.toString(), in.readNBytes(RulesReader.BYTES_MAX + 1));
+        } catch (NoSuchFileException e) {
+            throw new InvalidArgument(file.toString(), "no such file");
+        } catch (IOException e) {
+            throw new InvalidArgument(file.toString(), "cannot read the file: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Like {@link #rules(Path)}, for a document in memory.
+     *
+     * @param name identifies the document in error messages
+     */
+    public static Reasoning rules(String name, byte[] document) {
+        return of(new GenericRuleReasoner(RulesReader.read(name, document)));
+    }
+
+    /**
+     * Takes the rules, settings and bound schema of Jena's RDFS, OWL, transitive or generic rule reasoner. The reasoner
+     * is not modified.
+     *
+     * @throws InvalidArgument for any other reasoner, and for rules with side effects or custom builtins
+     */
+    public static Reasoning of(Reasoner reasoner) {
+        return new Reasoning(Optional.of(RuleSet.of(reasoner)), Optional.empty(), ReasoningLimits.DEFAULT);
+    }
+
+    /**
+     * Uses a model instead of the registry's ontologies. For an {@code InfModel}, its reasoner runs on its base model
+     * within the limits. The model is copied when an index is created; later changes are not seen.
+     *
+     * @throws InvalidArgument as {@link #of(Reasoner)} does
+     */
+    public static Reasoning of(Model model) {
+        Graph graph = model.getGraph();
+        Optional<RuleSet> rules =
+                graph instanceof InfGraph inferred ? Optional.of(RuleSet.of(inferred.getReasoner())) : Optional.empty();
+        return new Reasoning(rules, Optional.of(RuleSet.stated(graph)), ReasoningLimits.DEFAULT);
+    }
+
+    /** Replaces {@link ReasoningLimits#DEFAULT}. */
+    public Reasoning withLimits(ReasoningLimits newLimits) {
+        return new Reasoning(rules, model, newLimits);
+    }
+
+    /** Whether this was created from a model, and so needs no other ontology. */
+    public boolean hasModel() {
+        return model.isPresent();
+    }
+
+    /** Like {@link #compile(Collection, OntologyScope)}, with all axioms in scope. */
+    public Closure compile(Collection<Ontology> ontologies) {
+        return compile(ontologies, OntologyScope.EVERYTHING);
+    }
+
+    /**
+     * Runs the reasoner over the ontologies, and the model if there is one. Blocks until it finishes or reaches a limit.
+     *
+     * @param ontologies must not be {@linkplain Ontology#condensed condensed}
+     * @throws InvalidArgument if a limit is exceeded (the field is {@link ReasoningLimits#TIME} or {@link
+     *     ReasoningLimits#SIZE}), or a rule fails
+     */
+    public Closure compile(Collection<Ontology> ontologies, OntologyScope scope) {
+        List<Ontology> all = new ArrayList<>(ontologies);
+        // Copied on the calling thread, which may be in a transaction or hold the model's lock.
+        model.ifPresent(graph -> all.add(copy("urn:tagbahn:model", graph)));
+        if (rules.isEmpty()) {
+            return Closure.of(all, scope);
+        }
+        RuleSet ruleSet = rules.get();
+        if (!ruleSet.schema().isEmpty()) {
+            all.add(copy("urn:tagbahn:schema", ruleSet.schema()));
+        }
+        DerivedAxioms derived = ReasoningBudget.run(limits, budget -> {
+            Graph data = ReasonerInput.merge(all, scope, budget);
+            return new DerivedAxioms(data, ruleSet.bind(data, budget), budget);
+        });
+        if (!derived.unsatisfiable().isEmpty()) {
+            log.warn(
+                    "ignoring the reasoner's conclusions about {} unsatisfiable classes: {}",
+                    derived.unsatisfiable().size(),
+                    derived.unsatisfiable().stream().limit(CLASSES_LOGGED_MAX).toList());
+        }
+        return Closure.withDerived(all, scope, derived.axioms());
+    }
+
+    private Ontology copy(String iri, Graph source) {
+        if (source.size() > limits.size()) {
+            throw new InvalidArgument(
+                    ReasoningLimits.SIZE,
+                    "the model has " + source.size() + " triples, more than the limit of " + limits.size());
+        }
+        Graph copy = GraphFactory.createDefaultGraph();
+        source.find().filterDrop(triple -> triple.getObject().isTripleTerm()).forEach(copy::add);
+        // A sum does not depend on the order of the triples.
+        long hash =
+                copy.stream().mapToLong(triple -> triple.toString().hashCode()).sum();
+        String content = copy.size() + " " + hash;
+        return new Ontology(
+                new Iri(iri), OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)), copy, List.of());
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Enforces the limits of one reasoner run. The run has its own thread and cancels cooperatively: every loop of the rule
+ * engines calls {@link #check} or {@link #charge}.
+ */
+final class ReasoningBudget {
+
+    static final String THREAD_NAME = "tagbahn-reasoner";
+
+    /** Jena walks RDF lists and dependencies between goals recursively. */
+    private static final long STACK_BYTES = 32L << 20;
+
+    /** Longest wait for a cancelled run to reach its next check. */
+    private static final long STOP_MILLIS_MAX = 10_000;
+
+    private final int factsMax;
+    private long facts;
+    private volatile boolean cancelled;
+
+    private ReasoningBudget(int factsMax) {
+        this.factsMax = factsMax;
+    }
+
+    /**
+     * Runs a task within limits. Its thread has ended when this method returns or throws.
+     *
+     * @throws InvalidArgument if the task exceeds a limit or fails
+     * @throws CancellationException if the calling thread is interrupted
+     */
+    static <T> T run(ReasoningLimits limits, Function<ReasoningBudget, T> task) {
+        ReasoningBudget budget = new ReasoningBudget(limits.size());
+        FutureTask<T> result = new FutureTask<>(() -> task.apply(budget));
+        Thread thread = new Thread(null, result, THREAD_NAME, STACK_BYTES);
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            try {
+                return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);
+            } finally {
+                budget.cancelled = true;
+                thread.join(STOP_MILLIS_MAX);
+            }
+        } catch (TimeoutException e) {
+            throw new InvalidArgument(
+                    ReasoningLimits.TIME,
+                    "reasoning did not finish within " + limits.time().toMillis()
+                            + " ms and was stopped; raise the limit, or check for rules that never end");
+        } catch (ExecutionException e) {
+            throw failure(e.getCause() == null ? e : e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("reasoning was interrupted");
+        }
+    }
+
+    private static InvalidArgument failure(Throwable cause) {
+        if (cause instanceof InvalidArgument invalid) {
+            return invalid;
+        }
+        if (cause instanceof StackOverflowError) {
+            return new InvalidArgument("reasoner", "recursion is too deep; check the ontologies for a cyclic RDF list");
+        }
+        if (cause instanceof Error error) {
+            throw error;
+        }
+        return new InvalidArgument("reasoner", "Jena failed: " + cause);
+    }
+
+    /** Ends the run if it was cancelled. */
+    void check() {
+        if (cancelled) {
+            throw new CancellationException();
+        }
+    }
+
+    /** Accounts for facts that are about to be stored; a negative count releases them. */
+    void charge(long count) {
+        check();
+        facts += count;
+        if (facts > factsMax) {
+            throw new InvalidArgument(
+                    ReasoningLimits.SIZE,
+                    "reasoning needs more than " + factsMax
+                            + " facts in memory and was stopped; raise the limit, or check for rules that never end");
+        }
+    }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.reasoner.InfGraph;
+import org.apache.jena.reasoner.Reasoner;
+import org.apache.jena.reasoner.TriplePattern;
+import org.apache.jena.reasoner.rulesys.ClauseEntry;
+import org.apache.jena.reasoner.rulesys.FBRuleReasoner;
+import org.apache.jena.reasoner.rulesys.Functor;
+import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
+import org.apache.jena.reasoner.rulesys.OWLFBRuleReasoner;
+import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.reasoner.rulesys.RulePreprocessHook;
+import org.apache.jena.reasoner.rulesys.impl.OWLRuleTranslationHook;
+import org.apache.jena.reasoner.rulesys.impl.RDFSCMPPreprocessHook;
+import org.apache.jena.reasoner.transitiveReasoner.TransitiveReasoner;
+import org.apache.jena.vocabulary.RDFS;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checked rules of a Jena reasoner, ready to run in a {@link BoundedInfGraph}.
+ *
+ * <p>The reasoner itself is never bound to data: {@code bind} already runs rules, and nothing could stop it.
+ *
+ * @param hooks Jena's own preprocessors, such as the translation of {@code owl:intersectionOf} into rules
+ * @param schema the triples that were bound to the reasoner with {@code bindSchema}
+ */
+record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
+
+    /** Replaces Jena's transitive closure cache, whose memory is quadratic in the depth and cannot be metered. */
+    private static final String TRANSITIVITY = """
+            [(?a rdfs:subClassOf ?b) (?b rdfs:subClassOf ?c) -> (?a rdfs:subClassOf ?c)]
+            [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]
+            [(?a rdfs:subClassOf ?b) notFunctor(?b) -> (?a rdfs:subClassOf ?a) (?b rdfs:subClassOf ?b)]
+            [(?a rdfs:subPropertyOf ?b) -> (?a rdfs:subPropertyOf ?a) (?b rdfs:subPropertyOf ?b)]
+            """;
+
+    private static final Set<Class<?>> JENA_HOOKS = Set.of(OWLRuleTranslationHook.class, RDFSCMPPreprocessHook.class);
+
+    /** @throws InvalidArgument if the reasoner is not rule-based, or one of its rules is not allowed */
+    static RuleSet of(Reasoner reasoner) {
+        if (reasoner.getClass() == TransitiveReasoner.class) {
+            return new RuleSet(Rule.parseRules(TRANSITIVITY), List.of(), Graph.emptyGraph);
+        }
+        if (!(reasoner instanceof FBRuleReasoner ruleReasoner)) {
+            throw unbounded(reasoner.getClass().getName());
+        }
+        List<Rule> rules = new ArrayList<>();
+        for (Rule rule : ruleReasoner.getRules()) {
+            RuleCheck.problem(rule).ifPresent(problem -> {
+                throw new InvalidArgument("reasoner", "rule " + rule.toShortString() + ": " + problem);
+            });
+            if (!typesByDomainOrRange(rule)) {
+                rules.add(rule);
+            }
+        }
+        List<RulePreprocessHook> hooks = new ArrayList<>();
+        if (reasoner instanceof OWLFBRuleReasoner) {
+            hooks.add(new OWLRuleTranslationHook());
+        } else if (reasoner instanceof GenericRuleReasoner generic) {
+            applySettings(generic, rules, hooks);
+        }
+        Graph schema = ruleReasoner.getBoundSchema();
+        return new RuleSet(List.copyOf(rules), List.copyOf(hooks), schema == null ? Graph.emptyGraph : stated(schema));
+    }
+
+    /** The triples of a graph without its inferences. */
+    static Graph stated(Graph graph) {
+        Graph raw = graph instanceof InfGraph inferred ? inferred.getRawGraph() : graph;
+        if (raw instanceof InfGraph) {
+            throw unbounded("an InfModel over another InfModel");
+        }
+        return raw;
+    }
+
+    private static InvalidArgument unbounded(String what) {
+        return new InvalidArgument(
+                "reasoner",
+                what + " cannot run within limits; use Jena's RDFS, OWL or generic rule reasoner,"
+                        + " or copy the inferences into a plain Model");
+    }
+
+    /** RDFS entailment rules 2 and 3. Domain and range describe a property; they must not make a tag match. */
+    private static boolean typesByDomainOrRange(Rule rule) {
+        return ("rdfs2".equals(rule.getName()) || "rdfs3".equals(rule.getName()))
+                && Arrays.stream(rule.getBody())
+                        .anyMatch(clause -> clause instanceof TriplePattern pattern
+                                && (pattern.getPredicate().equals(RDFS.Nodes.domain)
+                                        || pattern.getPredicate().equals(RDFS.Nodes.range)));
+    }
+
+    private static void applySettings(GenericRuleReasoner reasoner, List<Rule> rules, List<RulePreprocessHook> hooks) {
+        Object mode = setting(reasoner, "mode");
+        if (GenericRuleReasoner.BACKWARD.equals(mode)) {
+            List<Rule> backward =
+                    rules.stream().flatMap(rule -> backward(rule).stream()).toList();
+            rules.clear();
+            rules.addAll(backward);
+        } else if (!GenericRuleReasoner.HYBRID.equals(mode)) {
+            rules.removeIf(rule -> rule.isBackward() && rule.bodyLength() > 0);
+        } else if (Boolean.TRUE.equals(setting(reasoner, "enableTGCCaching"))) {
+            rules.addAll(Rule.parseRules(TRANSITIVITY));
+        }
+        if (setting(reasoner, "preprocessorHooks") instanceof Collection<?> configured) {
+            for (Object hook : configured) {
+                if (!JENA_HOOKS.contains(hook.getClass())) {
+                    throw unbounded("the preprocessing hook " + hook.getClass().getName());
+                }
+                hooks.add((RulePreprocessHook) hook);
+            }
+        }
+    }
+
+    /** A rule as backward mode runs it: one backward rule per conclusion. */
+    private static List<Rule> backward(Rule rule) {
+        if (rule.bodyLength() == 0) {
+            return List.of(rule);
+        }
+        List<Rule> split = new ArrayList<>();
+        for (ClauseEntry conclusion : rule.getHead()) {
+            Rule part = new Rule(rule.getName(), new ClauseEntry[] {conclusion}, rule.getBody());
+            part.setBackward(true);
+            part.setNumVars(rule.getNumVars());
+            split.add(part);
+        }
+        return split;
+    }
+
+    /** Reads a protected field: {@link GenericRuleReasoner} has setters for its settings, but no getters. */
+    private static @Nullable Object setting(GenericRuleReasoner reasoner, String name) {
+        try {
+            Field field = GenericRuleReasoner.class.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(reasoner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported Jena version: cannot read GenericRuleReasoner." + name, e);
+        }
+    }
+
+    /** The data together with everything that the rules derive from it. */
+    Graph bind(Graph data, ReasoningBudget budget) {
+        BoundedInfGraph graph = new BoundedInfGraph(
+                rules.stream().map(rule -> metered(rule, budget)).toList(), data, budget);
+        hooks.forEach(graph::addPreprocessingHook);
+        return graph;
+    }
+
+    private static Rule metered(Rule rule, ReasoningBudget budget) {
+        Rule copy = new Rule(rule.getName(), metered(rule.getHead(), budget), metered(rule.getBody(), budget));
+        copy.setBackward(rule.isBackward());
+        copy.setNumVars(rule.getNumVars());
+        return copy;
+    }
+
+    private static ClauseEntry[] metered(ClauseEntry[] clauses, ReasoningBudget budget) {
+        ClauseEntry[] copies = clauses.clone();
+        for (int i = 0; i < copies.length; i++) {
+            if (copies[i] instanceof Rule nested) {
+                copies[i] = metered(nested, budget);
+            } else if (copies[i] instanceof Functor call) {
+                copies[i] = new Functor(
+                        call.getName(), call.getArgs(), SafeBuiltins.metered(call.getImplementor(), budget));
+            }
+        }
+        return copies;
+    }
+}
