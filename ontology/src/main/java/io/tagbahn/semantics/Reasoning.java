@@ -18,8 +18,10 @@ import org.apache.jena.rdf.model.Model;
 import org.apache.jena.reasoner.InfGraph;
 import org.apache.jena.reasoner.Reasoner;
 import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
+import org.apache.jena.reasoner.rulesys.OWLMicroReasoner;
 import org.apache.jena.reasoner.rulesys.OWLMicroReasonerFactory;
 import org.apache.jena.reasoner.rulesys.RDFSRuleReasonerFactory;
+import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.sparql.graph.GraphFactory;
 import org.apache.jena.sys.JenaSystem;
 import org.slf4j.Logger;
@@ -46,6 +48,33 @@ public final class Reasoning {
 
     private static final int CLASSES_LOGGED_MAX = 10;
 
+    /**
+     * OWL Micro classifies individuals but not classes, and tags mostly name classes. OWL Mini does both, but is too slow
+     * for ontologies of realistic size. The restriction rules follow the scm rules of OWL 2 RL.
+     */
+    private static final String CLASSIFICATION = """
+            @prefix t: <urn:tagbahn:reasoning:>
+            [(?i owl:intersectionOf ?list) -> (?list t:in owl:intersectionOf)]
+            [(?list t:in owl:intersectionOf) (?list rdf:rest ?rest) -> (?rest t:in owl:intersectionOf)]
+            [(?list t:in owl:intersectionOf) (?list rdf:rest rdf:nil) (?list rdf:first ?d) (?c rdfs:subClassOf ?d)
+                -> (?c t:underAll ?list)]
+            [(?c t:underAll ?rest) (?list rdf:rest ?rest) (?list rdf:first ?d) (?c rdfs:subClassOf ?d)
+                -> (?c t:underAll ?list)]
+            [(?i owl:intersectionOf ?list) (?c t:underAll ?list) -> (?c rdfs:subClassOf ?i)]
+
+            [(?r owl:onProperty ?p) -> (?r t:within ?p)]
+            [(?r owl:onProperty ?p) (?p rdfs:subPropertyOf ?q) -> (?r t:within ?q)]
+            [(?r owl:someValuesFrom ?c) -> (?r t:some ?c)]
+            [(?r owl:hasValue ?v) (?v rdf:type ?c) -> (?r t:some ?c)]
+            [(?r t:some ?c) (?c rdfs:subClassOf ?d) -> (?r t:some ?d)]
+            [(?s owl:someValuesFrom ?c) (?s owl:onProperty ?p) (?r t:some ?c) (?r t:within ?p)
+                -> (?r rdfs:subClassOf ?s)]
+            [(?s owl:hasValue ?v) (?s owl:onProperty ?p) (?r owl:hasValue ?v) (?r t:within ?p)
+                -> (?r rdfs:subClassOf ?s)]
+            [(?r owl:allValuesFrom ?c) (?r owl:onProperty ?p) (?c rdfs:subClassOf ?d) (?s owl:allValuesFrom ?d)
+                (?s owl:onProperty ?p) -> (?r rdfs:subClassOf ?s)]
+            """;
+
     static {
         JenaSystem.init();
     }
@@ -65,9 +94,13 @@ public final class Reasoning {
         return of(RDFSRuleReasonerFactory.theInstance().create(null));
     }
 
-    /** Jena's OWL Micro reasoner. */
+    /**
+     * Jena's OWL Micro reasoner, extended to classify classes under intersections and under {@code hasValue}, {@code
+     * someValuesFrom} and {@code allValuesFrom} restrictions.
+     */
     public static Reasoning owl() {
-        return of(OWLMicroReasonerFactory.theInstance().create(null));
+        return of(
+                new OWLMicroReasoner(OWLMicroReasonerFactory.theInstance()).addRules(Rule.parseRules(CLASSIFICATION)));
     }
 
     /**
