@@ -7,6 +7,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description =
-                "Shows in a few seconds what Tagbahn is about: starts three nodes at free ports of this machine, registers"
-                        + " the case study's five entries, asks for horror works, and prints what matched, why, and where.",
+                "Run the thesis's case study: start three local nodes, register five tags, search for horror works in the"
+                        + " registry and with Jena in the client, and explain the matches.",
         footer = {"", "Example:", "  tagbahn demo --keep"})
 final class DemoCommand implements Callable<Integer> {
 
@@ -38,7 +39,7 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--keep", description = "Leave the nodes and the registrations running until interrupted.")
+    @Option(names = "--keep", description = "Keep the nodes and registrations running until interrupted.")
     private boolean keep;
 
     DemoCommand(Environment environment) {
@@ -56,11 +57,10 @@ final class DemoCommand implements Callable<Integer> {
             List<Node> nodes = List.of(first, second, third);
             List<HostPort> addresses = nodes.stream().map(Node::advertised).toList();
             awaitReady(nodes);
-            tell("Registry nodes run at " + listed(addresses) + ".");
+            narrate("Registry nodes run at " + listed(addresses) + ".");
             try (RegistryClient client = RegistryClient.connect(RegistryOptions.configOf(addresses))) {
                 client.ontologies().put(CaseStudy.ontology());
-                tell("Its ontology says what is a kind of what: "
-                        + CaseStudy.ontology().iri() + " is put into it.");
+                narrate("Uploaded the ontology " + CaseStudy.ontology().iri() + ".");
                 register(client, study);
                 return ask(client, study, addresses);
             }
@@ -77,7 +77,7 @@ final class DemoCommand implements Callable<Integer> {
                 "127.0.0.1:0",
                 "cluster.seeds",
                 seed,
-                // All of them end together: nobody is left to hand over to.
+                // All nodes stop together, so there is no node to hand data over to.
                 "cluster.handover",
                 "1ms",
                 NodeSettings.DATA_DIRECTORY,
@@ -88,7 +88,8 @@ final class DemoCommand implements Callable<Integer> {
         long endNanos = environment.nanos().getAsLong() + READY_MAX.toNanos();
         while (!nodes.stream().allMatch(node -> node.status().ready())) {
             if (environment.nanos().getAsLong() - endNanos > 0) {
-                throw new NotReady("the nodes have not found each other within " + READY_MAX, Optional.empty());
+                throw new NotReady(
+                        "the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s", Optional.empty());
             }
             if (environment.stop().await(READY_POLL)) {
                 throw new NotReady("stopped while the nodes were starting", Optional.empty());
@@ -101,7 +102,7 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private void register(RegistryClient client, CaseStudy study) {
-        tell("", "Services register, each under what it offers:", "");
+        narrate("", "Services register with tags that describe what they offer:", "");
         List<List<String>> rows = new ArrayList<>();
         study.entries().forEach((instance, tags) -> {
             client.register(instance, tags);
@@ -116,25 +117,22 @@ final class DemoCommand implements Callable<Integer> {
 
     private int ask(RegistryClient client, CaseStudy study, List<HostPort> addresses) {
         Terms terms = study.terms();
-        tell("", "Who has works of the horror genre? Asked for is " + study.question() + ":", "");
+        narrate("", "Which services offer horror works? Query: " + study.question(), "");
         MatchQuery query = MatchQuery.of(study.pattern()).explained();
         Discovery found = Inferred.of(client, query, Optional.empty());
         if (json.isWanted()) {
             environment.out().json(found.json());
         } else {
             found.print(environment, terms);
-            // The way of the thesis: all tags are fetched, and the client infers.
-            Discovery here = Inferred.of(SemanticIndex.over(client), query);
-            tell(
-                    "",
-                    "The registry has inferred that. "
-                            + (here.matches().equals(found.matches())
-                                    ? "Inferred in the client, over the same ontology, the answer is the same."
-                                    : "Inferred in the client, the answer is another: " + here.json()));
+            narrate("", "The registry inferred these matches.");
+            Discovery local = Inferred.of(SemanticIndex.over(client, Reasoning.rdfs()), query);
+            boolean same = local.matches().equals(found.matches());
+            narrate("The client then listed all tags, ran Jena's RDFS reasoner, and found "
+                    + (same ? "the same hosts." : "a different result: " + local.json()));
         }
         if (keep) {
             environment.out().flush();
-            environment.say("the nodes go on until interrupted (Ctrl-C); in another terminal, try");
+            environment.say("the nodes keep running until you press Ctrl-C; in another terminal, try:");
             for (String command : List.of(
                     "names",
                     "discover --name service-2",
@@ -147,7 +145,7 @@ final class DemoCommand implements Callable<Integer> {
         return found.exitCode();
     }
 
-    private void tell(String... lines) {
+    private void narrate(String... lines) {
         if (!json.isWanted()) {
             for (String line : lines) {
                 environment.out().line(line);

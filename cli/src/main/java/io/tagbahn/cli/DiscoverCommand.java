@@ -14,6 +14,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.Reasoning;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,19 +32,21 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn discover}. */
 @Command(
         name = "discover",
-        description = "Finds hosts: by tags and names as they are spelt, by concepts and statements as they are meant."
-                + " Where several are given, what each finds is listed in this order.",
+        description = "Find hosts by name, by exact tag, or by meaning (--concept, --statement). Results are listed in"
+                + " that order.",
         footer = {
             "",
-            "Exits with 1 where nothing is found.",
+            "Exits with 1 if nothing is found.",
             "",
-            "Example:",
-            "  tagbahn discover --statement ':Obra :temUmGenero :Terror' --explain \\",
-            "      --prefix =http://example.org/obras#"
+            "Examples:",
+            "  tagbahn discover --concept :Payment --explain \\",
+            "      --prefix =https://shop.example/ns#",
+            "  tagbahn discover --concept :EuroPayment --reasoner owl \\",
+            "      --prefix =https://shop.example/ns#"
         })
 final class DiscoverCommand implements Callable<Integer> {
 
-    /** Where inference takes place. */
+    /** The process that infers. */
     enum Inference {
         REGISTRY,
         CLIENT;
@@ -54,7 +57,7 @@ final class DiscoverCommand implements Callable<Integer> {
         }
     }
 
-    /** Modes as they are typed. */
+    /** The values of {@code --mode}. */
     enum Mode {
         SPECIALISE(MatchMode.SPECIALISE),
         COVER(MatchMode.COVER),
@@ -87,55 +90,57 @@ final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "A tag as it is spelt. Repeatable.")
+    @Option(names = "--tag", paramLabel = "TAG", description = "Find this exact tag. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--name", paramLabel = "N", description = "A service's name.")
+    @Option(names = "--name", paramLabel = "N", description = "Find the service with this name.")
     private @Nullable String name;
 
     @Option(
             names = "--concept",
             paramLabel = "IRI",
-            description = "A concept: finds tags that advertise it or, depending on --mode, narrower or broader ones.")
+            description = "Find tags that advertise this concept, or a narrower or broader one (see --mode).")
     private @Nullable String concept;
 
     @Option(
             names = "--statement",
             paramLabel = "S",
-            description = "A statement: finds statements that are narrower or broader in each term. * stands for any.")
+            description = "Find statement tags that match this one term by term. * matches any term.")
     private @Nullable String statement;
 
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "specialise: what was asked for, or a kind of it (default). cover: what covers it. any: both,"
+            description = "specialise: equal or narrower tags (default). cover: equal or broader tags. any: both,"
                     + " best first.")
     private Mode mode = Mode.SPECIALISE;
 
-    @Option(names = "--subjects", description = "With --concept, also statements whose subject matches.")
+    @Option(names = "--subjects", description = "With --concept, also find statements whose subject matches.")
     private boolean subjects;
 
     @Option(
             names = "--infer",
             paramLabel = "WHERE",
-            description = "registry: the registry infers, with its own ontologies (default). client: fetch all tags and"
-                    + " infer here, with the ontologies given, otherwise those of the registry.")
+            description = "registry: infer in the registry (default). client: fetch all tags and infer locally.")
     private @Nullable Inference inference;
 
     @Option(
             names = "--ontology",
             paramLabel = "FILE",
-            description =
-                    "An ontology to infer with here (--infer client): .ttl .nt .rdf .owl .xml .jsonld. Repeatable.")
+            description = "Use this ontology instead of the registry's: .ttl .nt .rdf .owl .xml .jsonld. Implies"
+                    + " --infer client. Repeatable.")
     private List<Path> ontologies = new ArrayList<>();
 
-    @Option(names = "--explain", description = "Tell the axioms that led to each tag.")
+    @Mixin
+    private ReasonerOptions reasoner = new ReasonerOptions();
+
+    @Option(names = "--explain", description = "Show the axioms that make each tag match.")
     private boolean explain;
 
     @Option(
             names = "--near",
             paramLabel = "PLACE",
-            description = "Nearest instances first: zone=Z, node=N, region=R, or several with commas between.")
+            description = "List the nearest instances first: zone=Z, node=N, region=R, or several separated by commas.")
     private @Nullable String near;
 
     DiscoverCommand(Environment environment) {
@@ -145,22 +150,26 @@ final class DiscoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (inference == Inference.REGISTRY && !ontologies.isEmpty()) {
-            throw new UsageError("the registry infers with its own ontologies: put this one there"
-                    + " ('tagbahn ontology put'), or use --infer client");
+            throw new UsageError("the registry infers with its own ontologies: upload this one with"
+                    + " 'tagbahn ontology put', or use --infer client");
+        }
+        if (inference == Inference.REGISTRY && reasoner.isGiven()) {
+            throw new UsageError("--reasoner runs in the client: remove --infer registry, or use --infer client");
         }
         Terms terms = termOptions.terms();
         List<MatchQuery> queries = queries(terms);
         if (tags.isEmpty() && name == null && queries.isEmpty()) {
-            throw new UsageError("nothing asked for: give --tag, --name, --concept or --statement");
+            throw new UsageError("no query: give --tag, --name, --concept or --statement");
         }
         Optional<Locality> here = Optional.ofNullable(near).map(DiscoverCommand::place);
-        // Before anything is asked: a document that cannot be read must not look like an empty answer.
+        // Read files first, so that a broken one is reported even if the query would find nothing.
         List<Ontology> documents = Ontologies.read(ontologies);
+        Optional<Reasoning> reasoning = reasoner.reasoning();
         Discovery found;
         try (RegistryClient client = registry.connect(environment)) {
             found = byName(client).and(byTags(client, terms));
             if (!queries.isEmpty()) {
-                found = found.and(byMeaning(client, queries, documents, here));
+                found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
             }
             found = ordered(found, client, here);
         }
@@ -172,19 +181,30 @@ final class DiscoverCommand implements Callable<Integer> {
         return found.exitCode();
     }
 
-    private Discovery byMeaning(
-            RegistryClient client, List<MatchQuery> queries, List<Ontology> documents, Optional<Locality> here) {
+    /** The index for inference in the client; empty if the registry infers. */
+    private Optional<SemanticIndex> localIndex(
+            RegistryClient client, List<Ontology> documents, Optional<Reasoning> reasoning) {
+        if (reasoning.isPresent()) {
+            try {
+                return Optional.of(
+                        documents.isEmpty()
+                                ? SemanticIndex.over(client, reasoning.get())
+                                : SemanticIndex.over(client, documents, reasoning.get()));
+            } catch (InvalidArgument e) {
+                throw ReasonerOptions.atOption(e);
+            }
+        }
+        if (!documents.isEmpty()) {
+            return Optional.of(SemanticIndex.over(client, documents));
+        }
+        return inference == Inference.CLIENT ? Optional.of(SemanticIndex.over(client)) : Optional.empty();
+    }
+
+    private static Discovery semantic(
+            RegistryClient client, List<MatchQuery> queries, Optional<SemanticIndex> index, Optional<Locality> here) {
         Discovery found = Discovery.NOTHING;
-        if (inference == Inference.CLIENT || !documents.isEmpty()) {
-            SemanticIndex index =
-                    documents.isEmpty() ? SemanticIndex.over(client) : SemanticIndex.over(client, documents);
-            for (MatchQuery query : queries) {
-                found = found.and(Inferred.of(index, query));
-            }
-        } else {
-            for (MatchQuery query : queries) {
-                found = found.and(Inferred.of(client, query, here));
-            }
+        for (MatchQuery query : queries) {
+            found = found.and(index.isPresent() ? Inferred.of(index.get(), query) : Inferred.of(client, query, here));
         }
         return found;
     }
@@ -227,13 +247,13 @@ final class DiscoverCommand implements Callable<Integer> {
         if (tags.isEmpty()) {
             return Discovery.NOTHING;
         }
-        List<String> spelt = tags.stream()
+        List<String> spellings = tags.stream()
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
                 .distinct()
                 .toList();
         try {
-            TagPeers peers = client.tagDiscover(spelt);
-            List<Found> found = spelt.stream()
+            TagPeers peers = client.tagDiscover(spellings);
+            List<Found> found = spellings.stream()
                     .filter(peers.instances()::containsKey)
                     .map(tag -> Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
                     .toList();
@@ -263,7 +283,7 @@ final class DiscoverCommand implements Callable<Integer> {
             int equals = part.indexOf('=');
             String key = equals < 0 ? part : part.substring(0, equals);
             if (equals < 0 || !List.of("zone", "node", "region").contains(key)) {
-                throw new InvalidArgument("--near", "'" + part + "' is not zone=Z, node=N or region=R");
+                throw new InvalidArgument("--near", "'" + part + "' must be zone=Z, node=N or region=R");
             }
             parts.put(key, part.substring(equals + 1));
         }

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What was found.
+ * The result of a discovery, as text or JSON.
  *
- * @param degraded true where it may be incomplete or stale
- * @param diagnostics for people: what is odd about the question
+ * @param degraded true if it may be incomplete or stale
+ * @param diagnostics hints about the query, such as unknown terms
  */
 record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics) {
 
@@ -31,13 +31,13 @@ record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics
             instances = List.copyOf(instances);
         }
 
-        /** What was asked for by its own spelling. */
+        /** An exact match of a name or tag. */
         static Found exactly(String tag, List<Instance> instances) {
             return new Found(new Match(tag, Degree.EXACT, 0, List.of()), instances);
         }
     }
 
-    /** What both found, this first. */
+    /** Appends the other result to this one. */
     Discovery and(Discovery other) {
         List<Found> both = new ArrayList<>(matches);
         both.addAll(other.matches);
@@ -59,7 +59,14 @@ record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics
             entry.addProperty("tag", each.match().tag());
             entry.addProperty("degree", each.match().degree().name());
             entry.addProperty("distance", each.match().distance());
-            entry.add("explanation", JsonForm.strings(each.match().explanation()));
+            entry.add(
+                    "explanation",
+                    JsonForm.strings(each.match().explanation().stream()
+                            .map(Discovery::axiom)
+                            .toList()));
+            if (!each.match().derivedSteps().isEmpty()) {
+                entry.add("derived", JsonForm.strings(each.match().derivedSteps()));
+            }
             entry.add("instances", instances);
             found.add(entry);
         }
@@ -70,7 +77,7 @@ record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics
         return document;
     }
 
-    /** For people: the answer on standard output, what is odd about it on standard error. */
+    /** Prints the matches to standard output and the warnings to standard error. */
     void print(Environment environment, Terms terms) {
         printMatches(environment, terms);
         printOddities(environment, terms);
@@ -79,19 +86,23 @@ record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics
         }
     }
 
-    /** What is odd about the answer, on standard error. */
+    /** Prints the warnings to standard error. */
     void printOddities(Environment environment, Terms terms) {
         if (degraded) {
-            environment.say("some nodes did not answer: this may be incomplete");
+            environment.say("some nodes did not respond; the result may be incomplete");
         }
         diagnostics.forEach(text -> environment.say(terms.shortened(text)));
     }
 
-    /** What was found, and nothing about it. */
+    /** Prints the matches only. */
     void printMatches(Environment environment, Terms terms) {
         for (Found each : matches) {
             print(each, environment.out(), terms);
         }
+    }
+
+    private static String axiom(String step) {
+        return step.endsWith(Match.DERIVED) ? step.substring(0, step.length() - Match.DERIVED.length()) : step;
     }
 
     private static void print(Found found, Output out, Terms terms) {
@@ -102,8 +113,9 @@ record Discovery(List<Found> matches, boolean degraded, List<String> diagnostics
                 + (match.distance() == 0
                         ? ""
                         : match.distance() == 1 ? ", 1 step" : ", " + match.distance() + " steps"));
-        for (String axiom : match.explanation()) {
-            out.line("  because " + terms.shortened(axiom));
+        for (String step : match.explanation()) {
+            out.line("  because " + terms.shortened(axiom(step))
+                    + (step.endsWith(Match.DERIVED) ? " (derived by the reasoner)" : ""));
         }
         List<List<String>> rows = new ArrayList<>();
         for (Instance instance : found.instances()) {

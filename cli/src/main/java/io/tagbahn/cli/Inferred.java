@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Discovery by meaning, as the commands tell of it. */
+/** Runs a semantic query and converts its result for printing. */
 final class Inferred {
 
     private Inferred() {}
 
-    /** Inferred here. */
+    /** Infers in the client. */
     static Discovery of(SemanticIndex index, MatchQuery query) {
         return of(index.discover(query), query);
     }
 
-    /** Inferred by the registry. */
+    /** Infers in the registry. */
     static Discovery of(RegistryClient client, MatchQuery query, Optional<Locality> near) {
         return of(client.semanticDiscover(query, near), query);
     }
@@ -35,7 +35,7 @@ final class Inferred {
                 .toList();
         List<String> diagnostics = new ArrayList<>(answer.diagnostics());
         if (found.size() == query.limit()) {
-            diagnostics.add("more than " + query.limit() + " tags match; the best are listed");
+            diagnostics.add("more than " + query.limit() + " tags match; only the best are listed");
         }
         return new Discovery(found, answer.degraded(), diagnostics);
     }

@@ -225,7 +225,7 @@ final class DiscoveringTest {
                 "--tag=<urn:a | '<' without '>'",
                 "--concept=urn:x --ontology=/nowhere.ttl | no such file",
                 "--concept=urn:x --ontology=/etc/hostname.docx | .jsonld",
-                "--json | nothing asked for"
+                "--json | no query"
             },
             delimiter = '|',
             quoteCharacter = '`')

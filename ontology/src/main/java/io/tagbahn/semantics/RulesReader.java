@@ -98,7 +98,7 @@ final class RulesReader {
         }
         Matcher prefix = PREFIX.matcher(text);
         if (!prefix.matches()) {
-            throw error(line, "expected a declaration such as: @prefix shop: <http://example.org/shop#> .");
+            throw error(line, "expected a declaration such as: @prefix shop: <https://shop.example/ns#> .");
         }
         prefixes.put(prefix.group(1) == null ? "" : prefix.group(1), prefix.group(2));
         if (prefixes.size() > PREFIXES_MAX) {

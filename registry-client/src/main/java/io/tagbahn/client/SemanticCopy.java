@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * and watches the hosts of every query that it has answered. A repeated query makes no remote call.
  *
  * <pre>{@code
- * try (SemanticCopy products = SemanticCopy.of(registry)) {
- *     products.discover("http://example.org/shop#Product").matches(); // fetches the hosts
- *     products.discover("http://example.org/shop#Product").matches(); // from memory
+ * try (SemanticCopy payments = SemanticCopy.of(registry)) {
+ *     payments.discover("https://shop.example/ns#Payment").matches(); // fetches the hosts
+ *     payments.discover("https://shop.example/ns#Payment").matches(); // from memory
  * }
  * }</pre>
  *

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * SemanticIndex index = SemanticIndex.over(registry);                // the built-in closure
  * SemanticIndex owl = SemanticIndex.over(registry, Reasoning.owl()); // plus Jena's OWL reasoner
- * owl.discover("http://example.org/shop#Product").matches();
+ * owl.discover("https://shop.example/ns#Payment").matches();
  * }</pre>
  *
  * <p>The ontologies are compiled once, when the index is created; this needs Jena on the class path. Tags are fetched for

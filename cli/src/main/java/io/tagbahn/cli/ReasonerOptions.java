@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.ReasoningLimits;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that select a Jena reasoner and its limits. */
+final class ReasonerOptions {
+
+    private static final String REASONER = "--reasoner";
+    private static final String TIMEOUT = "--reasoner-timeout";
+    private static final String FACTS = "--reasoner-facts";
+
+    @Option(
+            names = REASONER,
+            paramLabel = "NAME",
+            description = "Infer with a Jena reasoner: rdfs, owl, or FILE.rules. Implies --infer client.")
+    private @Nullable String reasoner;
+
+    @Option(names = TIMEOUT, paramLabel = "DURATION", description = "Stop the reasoner after this time (default: 60s).")
+    private @Nullable Duration timeout;
+
+    @Option(
+            names = FACTS,
+            paramLabel = "N",
+            description = "Stop the reasoner at this many facts in memory (default: 1000000).")
+    private @Nullable Integer facts;
+
+    boolean isGiven() {
+        return reasoner != null;
+    }
+
+    /** The selected reasoner; reads its rules file. */
+    Optional<Reasoning> reasoning() {
+        if (reasoner == null) {
+            if (timeout != null || facts != null) {
+                throw new UsageError((timeout != null ? TIMEOUT : FACTS) + " needs " + REASONER);
+            }
+            return Optional.empty();
+        }
+        ReasoningLimits limits = limits();
+        return Optional.of(named(reasoner).withLimits(limits));
+    }
+
+    private ReasoningLimits limits() {
+        try {
+            return new ReasoningLimits(
+                    timeout == null ? ReasoningLimits.DEFAULT.time() : timeout,
+                    facts == null ? ReasoningLimits.DEFAULT.size() : facts);
+        } catch (InvalidArgument e) {
+            throw atOption(e);
+        }
+    }
+
+    private static Reasoning named(String value) {
+        String name = value.strip().toLowerCase(Locale.ROOT);
+        if (name.equals("rdfs")) {
+            return Reasoning.rdfs();
+        }
+        if (name.equals("owl")) {
+            return Reasoning.owl();
+        }
+        if (name.endsWith(".rules") || new File(value).exists()) {
+            return Reasoning.rules(Path.of(value));
+        }
+        throw new InvalidArgument(REASONER, "'" + value + "' must be rdfs, owl, or a .rules file");
+    }
+
+    /** Rewrites an error of the reasoner to name the option that the user can change. */
+    static InvalidArgument atOption(InvalidArgument error) {
+        return switch (error.field()) {
+            case ReasoningLimits.TIME -> error.at(TIMEOUT);
+            case ReasoningLimits.SIZE -> error.at(FACTS);
+            case "reasoner" -> error.at(REASONER);
+            default -> error;
+        };
+    }
+}
