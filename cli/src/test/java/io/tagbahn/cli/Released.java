@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+
+/** The fixtures that a released build produced. CONTRIBUTING.md says how to record them. */
+final class Released {
+
+    private Released() {}
+
+    static Path file(String name) {
+        try {
+            return Path.of(Objects.requireNonNull(Released.class.getResource("released/" + name), name)
+                    .toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static List<String> lines(String name) throws IOException {
+        List<String> lines = Files.readAllLines(file(name));
+        assertThat(lines).as(name).isNotEmpty();
+        return lines;
+    }
+
+    /**
+     * Asserts that this build still has every line of a released list. Also writes this build's list to {@code
+     * target/released}, from where the next release copies it.
+     */
+    static void assertNothingRemoved(String name, SortedSet<String> current) throws IOException {
+        Files.write(Files.createDirectories(Path.of("target", "released")).resolve(name), current);
+        assertThat(lines(name).stream().filter(line -> !current.contains(line)))
+                .as("released in %s, but missing from this build", name)
+                .isEmpty();
+    }
+}
