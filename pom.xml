@@ -62,6 +62,9 @@
     <thrift-compiler.version>0.23.0.0</thrift-compiler.version>
     <zipkin.version>3.6.0</zipkin.version>
 
+    <!-- Whether the API comparison also fails on changes that break only recompilation. -->
+    <api.sourceCompatible>true</api.sourceCompatible>
+
     <!-- Warnings that only newer compilers know, and that we don't want; see the profile below. -->
     <lint.newer/>
 
@@ -445,6 +448,37 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
           <version>3.7.0</version>
+        </plugin>
+        <plugin>
+          <!-- Compares a module with the signatures of the last release. Modules with a public API declare it. -->
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>0.27.0</version>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${maven.multiModuleProjectDirectory}/compatibility/api/${project.artifactId}.jar</path>
+              </file>
+            </oldVersion>
+            <parameter>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>${api.sourceCompatible}</breakBuildOnSourceIncompatibleModifications>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <ignoreNonResolvableArtifacts>false</ignoreNonResolvableArtifacts>
+              <skipHtmlReport>true</skipHtmlReport>
+              <skipMarkdownReport>true</skipMarkdownReport>
+              <skipXmlReport>true</skipXmlReport>
+            </parameter>
+          </configuration>
+          <executions>
+            <execution>
+              <id>compare-api</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

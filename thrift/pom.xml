@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.tagbahn.thrift</module.name>
+    <!-- A new call in the IDL adds a method to a generated interface. That is allowed. -->
+    <api.sourceCompatible>false</api.sourceCompatible>
   </properties>
 
   <dependencies>
@@ -139,6 +141,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
