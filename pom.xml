@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.tagbahn</groupId>
@@ -10,15 +11,31 @@
   <packaging>pom</packaging>
 
   <name>Tagbahn</name>
-  <description>A service-discovery registry that finds hosts by what they mean.</description>
+  <description>A service-discovery registry that finds hosts by concept.</description>
+  <!-- The addresses under tagbahn.example are placeholders. See "Releasing" in CONTRIBUTING.md. -->
+  <url>https://tagbahn.example</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The Tagbahn authors</name>
+      <url>https://tagbahn.example</url>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false"
+       child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://tagbahn.example/tagbahn.git</connection>
+    <developerConnection>scm:git:ssh://tagbahn.example/tagbahn.git</developerConnection>
+    <url>https://tagbahn.example/tagbahn</url>
+  </scm>
 
   <modules>
+    <module>bom</module>
     <module>ontology</module>
     <module>thrift</module>
     <module>registry-server</module>
@@ -48,7 +65,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- The one that Micrometer brings along. -->
+    <!-- The version that Micrometer depends on. -->
     <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -65,11 +82,18 @@
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
     <api.sourceCompatible>true</api.sourceCompatible>
 
-    <!-- Warnings that only newer compilers know, and that we don't want; see the profile below. -->
+    <!-- Disables warnings that only newer compilers have; see the profile "newer-compiler". -->
     <lint.newer/>
 
-    <!-- Extra arguments of the JVM that runs the tests; profiles add to it. -->
-    <!-- Tests are over before the second compiler would pay; nodes that they start as processes have it. -->
+    <!-- JUnit tag expressions that select tests; the profiles "slow" and "all-tests" change them. -->
+    <test.groups/>
+    <test.excludedGroups>slow</test.excludedGroups>
+    <!-- Failsafe does not read -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
+    <javadoc.doclint>all,-missing</javadoc.doclint>
+
+    <!-- Tests end before the C2 compiler would pay off. Nodes that they start as processes still use it. -->
     <test.jvmArgs>-Xmx1g -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</test.jvmArgs>
   </properties>
 
@@ -116,7 +140,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Traces, sent by the JDK's own HTTP client. -->
+      <!-- Tracing. Spans are sent with the JDK's HTTP client. -->
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
@@ -124,19 +148,19 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Spans as Zipkin reads them. It depends on nothing. -->
+      <!-- Zipkin's span encoding. It has no dependencies. -->
       <dependency>
         <groupId>io.zipkin.zipkin2</groupId>
         <artifactId>zipkin</artifactId>
         <version>${zipkin.version}</version>
       </dependency>
-      <!-- What collectors of traces read: tests only. -->
+      <!-- OTLP messages, for tests only. -->
       <dependency>
         <groupId>io.opentelemetry.proto</groupId>
         <artifactId>opentelemetry-proto</artifactId>
         <version>${opentelemetry-proto.version}</version>
       </dependency>
-      <!-- Metrics and their text for Prometheus. -->
+      <!-- Metrics and the Prometheus text format. -->
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
@@ -147,7 +171,7 @@
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus-metrics.version}</version>
       </dependency>
-      <!-- A DNS client that shares nothing with our server: tests only. -->
+      <!-- An independent DNS client, for tests only. -->
       <dependency>
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
@@ -197,7 +221,7 @@
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
       </dependency>
-      <!-- Of Jackson, the reader and writer of JSON alone at run time: no binding, so no classes are found by reflection. -->
+      <!-- Only Jackson's streaming API is used at run time: no data binding, so no reflection. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -205,13 +229,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Tests hold the answers of the HTTP port against the schemas of its OpenAPI document. -->
+      <!-- Tests validate HTTP responses against the OpenAPI schemas. -->
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
         <exclusions>
-          <!-- Schemas in YAML: we have none. -->
+          <!-- We have no YAML schemas. -->
           <exclusion>
             <groupId>com.fasterxml.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
@@ -258,7 +282,7 @@
         <artifactId>jcl-over-slf4j</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
-      <!-- Not ours: one version for what Jena and others bring in several. -->
+      <!-- Transitive dependencies that Jena and others request in different versions. -->
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
@@ -406,9 +430,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Much of what they do is waiting for sockets. -->
+            <!-- Tests spend much of their time waiting for sockets. -->
             <forkCount>2</forkCount>
             <argLine>${test.jvmArgs}</argLine>
+            <groups>${test.groups}</groups>
+            <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -418,6 +444,8 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
+            <groups>${test.groups}</groups>
+            <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -551,12 +579,98 @@
   </build>
 
   <profiles>
-    <!-- Bridges to frameworks, with dependencies that nothing else needs: built and tested on request. -->
+    <!-- Framework integrations are built on request, because nothing else needs their dependencies. -->
     <profile>
       <id>integrations</id>
       <modules>
         <module>integrations</module>
       </modules>
+    </profile>
+    <!-- Runs only the tests with @Tag("slow"), which the default build leaves out. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.groups>slow</test.groups>
+        <test.excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>all-tests</id>
+      <properties>
+        <test.excludedGroups/>
+      </properties>
+    </profile>
+    <!-- -Dquick compiles without Error Prone and skips the format and API checks. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <japicmp.skip>true</japicmp.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Adds the sources and javadoc jars that Maven Central requires. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>attach-sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>${javadoc.doclint}</doclint>
+              <quiet>true</quiet>
+              <!-- The jars have automatic module names but no module descriptors. -->
+              <legacyMode>true</legacyMode>
+              <!-- Keeps the build from fetching link targets. -->
+              <detectJavaApiLink>false</detectJavaApiLink>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <id>attach-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>newer-compiler</id>

@@ -30,6 +30,9 @@
     <!-- The newest line of Boot that runs on Java 17 together with a release of Spring Cloud; 3.5 and 2025.0 belong together. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <!-- The default build leaves these modules out, so they run all their tests, with or without -Pslow. -->
+    <test.groups/>
+    <test.excludedGroups/>
   </properties>
 
   <dependencyManagement>

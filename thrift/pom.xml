@@ -18,6 +18,8 @@
     <module.name>io.tagbahn.thrift</module.name>
     <!-- A new call in the IDL adds a method to a generated interface. That is allowed. -->
     <api.sourceCompatible>false</api.sourceCompatible>
+    <!-- The generated classes copy the IDL's comments, which are plain text and not HTML. -->
+    <javadoc.doclint>all,-missing,-html,-syntax</javadoc.doclint>
   </properties>
 
   <dependencies>

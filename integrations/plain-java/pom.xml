@@ -16,6 +16,10 @@
 
   <properties>
     <module.name>io.tagbahn.examples.plain</module.name>
+    <!-- Not published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
   </properties>
 
   <dependencies>

@@ -11,4 +11,27 @@
   <componentDescriptors>
     <componentDescriptor>src/main/assembly/content.xml</componentDescriptor>
   </componentDescriptors>
+  <fileSets>
+    <!-- The manual and the examples keep their paths, so that links between them work. -->
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>README.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>docs/**</include>
+        <include>examples/**</include>
+        <include>integrations/node/**</include>
+        <include>integrations/python/**</include>
+        <include>integrations/plain-java/src/main/**</include>
+        <include>integrations/*-example/src/main/**</include>
+        <include>thrift/src/main/thrift/registry.thrift</include>
+      </includes>
+      <excludes>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>integrations/*/gen/**</exclude>
+      </excludes>
+    </fileSet>
+  </fileSets>
 </assembly>
