@@ -1,61 +1,61 @@
 /**
- * What nodes of one cluster say to each other about the data; its own port, framed, compact protocol.
+ * The internal protocol between the nodes of a cluster: framed, compact protocol, on its own port.
  *
- * A node answers these from what it holds itself and asks nobody (but the caller, for a document that it was told of),
- * so no call can be forwarded twice. All changes
- * are idempotent and may be sent again. Not an API for others: fields may change their meaning with a new `form`.
+ * A node serves these calls from its local data and makes no further calls, except to fetch an announced ontology from
+ * the caller, so a call is never forwarded twice. All changes are idempotent and may be retried. This is not a public
+ * API: fields may change meaning with a new protocol version (`form`).
  */
 include "tagbahn.thrift"
 
 namespace java io.tagbahn.thrift.peer
 
-/** Comes first in every call. */
+/** The first argument of every call. */
 struct Caller {
-  /** The cluster that the caller belongs to; calls from another one are refused. */
+  /** The caller's cluster name. Calls from another cluster are rejected. */
   1: required string cluster
   /** The calling node's id. */
   2: required string node
   /** A hash of the ring as the caller sees it. */
   3: required i64 ring
-  /** The version of what members say to each other; another one than the receiver's is refused. */
+  /** The caller's protocol version. A call with a different version is rejected. */
   4: required i32 form
   /** How long the caller waits. */
   5: required i64 deadlineMillis
-  /** The trace that the call belongs to, in the form of W3C Trace Context, where it is recorded. */
+  /** W3C trace context, if the call's trace is sampled. */
   6: optional string traceParent
 }
 
-/** What the answering node says of itself. */
+/** The status of the responding node. */
 struct NodeView {
-  /** A hash of the ring as it sees it. */
+  /** A hash of the ring as the node sees it. */
   1: required i64 ring
-  /** Whether it holds all that the ring wants of it. */
+  /** Whether the node is bootstrapped: it has all the data that it owns on the ring. */
   2: required bool filled
-  /** Whether it holds leases past their end, because too many ended at once. */
+  /** Whether the node is in self-preservation: expiry is paused because too many leases lapsed together. */
   3: required bool holding
-  /** Hashes of the rings of which it holds all that they want of it, earlier ones among them. */
+  /** Hashes of the rings, including earlier ones, for which the node has complete data. */
   4: required list<i64> whole
 }
 
-/** An operator's word on an instance; a higher version stands over a lower one. */
+/** An operator's status override. The higher version wins. */
 struct Word {
   1: required tagbahn.InstanceStatus status
   2: required string reason
   3: required i64 version
 }
 
-/** What the checks of an instance came to; a higher version stands over a lower one. */
+/** The health verdict on an instance. The higher version wins. */
 struct Verdict {
   1: required bool failing
   2: required string reason
   3: required i64 version
 }
 
-/** What one check of an instance came to. */
+/** The result of one probe. */
 enum CheckOutcome {
   PASSED = 1
   FAILED = 2
-  /** The receiver doesn't know the instance, or can't check it. */
+  /** The receiver does not know the instance, or cannot check it. */
   UNKNOWN = 3
 }
 
@@ -65,19 +65,19 @@ struct Checked {
   3: required string reason
 }
 
-/** The whole record of a registration, for a home. */
+/** The full record of a registration, as stored by a home. */
 struct RecordCopy {
   1: required tagbahn.Instance instance
   /** The service name and all tags, sorted. */
   2: required list<string> entries
   3: required i64 generation
   4: required i32 leaseMillis
-  /** What is left of the lease. */
+  /** Remaining lease time. */
   5: required i64 leftMillis
   6: optional Word word
-  /** Of the replacement that it goes back to: entries of one generation unite where this is the same too. */
+  /** Generation of the REPLACE that this record derives from. Entries are merged if generation and origin are equal. */
   7: optional i64 origin
-  /** Of the checks of the instance as it is here. */
+  /** The health verdict on this version of the instance. */
   8: optional Verdict verdict
 }
 
@@ -87,19 +87,19 @@ struct PostedCopy {
   2: required list<string> entries
   3: required i64 generation
   4: optional Word word
-  /** As in the record. */
+  /** See RecordCopy.origin. */
   5: optional i64 origin
   6: optional Verdict verdict
 }
 
-/** The end of a registration. */
+/** A tombstone: the end of a registration. */
 struct Removal {
   1: required string instanceId
-  /** The instance is gone up to this generation. */
+  /** The instance is removed up to and including this generation. */
   2: required i64 generation
-  /** True where a lease ended, absent where somebody deregistered the instance. */
+  /** True if the lease expired, absent if the instance was deregistered. */
   3: optional bool ended
-  /** How much longer to remember it; absent: as long as the receiver does by itself. */
+  /** Remaining lifetime of the tombstone. If absent, the receiver uses its default. */
   4: optional i64 keptMillis
 }
 
@@ -110,13 +110,13 @@ union Change {
 }
 
 enum OutcomeKind {
-  /** The receiver has it now, or had it. */
+  /** The receiver applied the change, or already had it. */
   TAKEN = 1
-  /** The receiver has something newer; nothing was changed. */
+  /** The receiver has a newer version; nothing was changed. */
   STALE = 2
-  /** The receiver knows that the instance was deregistered later; nothing was changed. */
+  /** The receiver has a newer deregistration; nothing was changed. */
   GONE = 3
-  /** The receiver can't take it; nothing was changed. */
+  /** The receiver rejected the change; nothing was changed. */
   REFUSED = 4
 }
 
@@ -124,13 +124,13 @@ struct Outcome {
   1: required OutcomeKind kind
   /** The newest generation that the receiver knows. */
   2: required i64 generation
-  /** Entries that the receiver's record had, and that it lost by the change. */
+  /** Entries that the change removed from the receiver's record. */
   3: optional list<string> removed
 }
 
-/** A change that a home decides about first, one of them. */
+/** A write for the primary home to apply. */
 union Decision {
-  /** Its tags are in canonical spelling, sorted, each once. */
+  /** The tags are canonical, sorted and distinct. */
   1: tagbahn.RegisterQuery registration
   2: tagbahn.LeaseRef deregistration
   3: tagbahn.StatusQuery status
@@ -141,11 +141,11 @@ struct Decided {
   2: required i64 generation
   /** Whether the instance was registered. */
   3: required bool known
-  /** The record as it is now; absent after a deregistration. */
+  /** The record after the write; absent after a deregistration. */
   4: optional RecordCopy record
-  /** Entries that the instance had and has no longer. */
+  /** Entries that the write removed from the instance. */
   5: required list<string> removed
-  /** The record has exactly the entries that the registration named, and they are left out. */
+  /** The record has exactly the entries of the request, so they are omitted. */
   6: optional bool asNamed
 }
 
@@ -160,7 +160,7 @@ struct Renewed {
   3: required list<tagbahn.LeaseRef> superseded
 }
 
-/** Milliseconds left of each lease, in the order of the question; -1 where it isn't known. */
+/** Remaining milliseconds of each lease, in request order; -1 for an unknown lease. */
 struct LeasesLeft {
   1: required NodeView node
   2: required list<i64> leftMillis
@@ -169,9 +169,9 @@ struct LeasesLeft {
 struct Looked {
   1: required NodeView node
   2: required list<tagbahn.ServicePeer> peers
-  /** For each entry of the question, its peers as places in the list. */
+  /** For each requested entry, its instances as indexes into `peers`. */
   3: required list<list<i32>> places
-  /** Entries, as places in the question, that the node does not hold in full. */
+  /** Indexes of the requested entries for which the node's data is incomplete. */
   4: required list<i32> unfilled
 }
 
@@ -181,7 +181,7 @@ struct EntryList {
   3: required bool more
 }
 
-/** A range of instances, by the bucket that an instance falls into and its id. */
+/** A scan cursor. Instances are ordered by bucket, then by id. */
 struct Place {
   1: required i32 bucket
   2: optional string afterId
@@ -190,25 +190,25 @@ struct Place {
 struct Copies {
   1: required NodeView node
   2: required list<Change> changes
-  /** Where to go on; absent at the end. */
+  /** The cursor of the next page; absent on the last page. */
   3: optional Place next
 }
 
 enum HoldingKind {
   /** Some of the instance's entries. */
   POSTINGS = 1
-  /** The record, and entries. */
+  /** The record and its entries. */
   RECORD = 2
-  /** That it was deregistered. */
+  /** A deregistration. */
   TOMBSTONE = 3
 }
 
-/** What a node holds of an instance, as numbers. */
+/** A digest of what a node stores for one instance. */
 struct Holding {
   1: required string instanceId
   2: required i64 generation
   3: required HoldingKind kind
-  /** Of everything that the receiver should hold of it. */
+  /** Hash of everything that the receiver should store for the instance. */
   4: required i64 hash
 }
 
@@ -216,14 +216,14 @@ struct Compared {
   1: required NodeView node
   /** Buckets that differ. */
   2: required list<i32> buckets
-  /** What the answering node holds in them. */
+  /** The responding node's digests in those buckets. */
   3: required list<Holding> holdings
 }
 
-/** A question for the tags that the receiver holds. */
+/** A semantic query over the receiver's local tags. */
 struct MatchQuestion {
   1: required tagbahn.SemanticQuery query
-  /** The set of ontologies that has to answer; empty where any may. */
+  /** The required set of ontologies; empty to accept any. */
   2: required string ontologyVersion
 }
 
@@ -232,28 +232,28 @@ struct TagMatch {
   2: required tagbahn.Degree degree
   3: required i32 distance
   4: required list<string> explanation
-  /** Its peers as places in the list of the answer. */
+  /** The tag's instances, as indexes into `Matched.peers`. */
   5: required list<i32> places
-  /** Whether these are all that there are. */
+  /** Whether the list of instances is complete. */
   6: required bool whole
 }
 
 struct Matched {
   1: required NodeView node
-  /** The set of ontologies of the node; where another one was asked for, there are no matches. */
+  /** The node's set of ontologies. If the request required another one, there are no matches. */
   2: required string ontologyVersion
   3: required list<tagbahn.ServicePeer> peers
   4: required list<TagMatch> matches
   5: required list<string> diagnostics
-  /** Those of the diagnostics that count only where no node found anything. */
+  /** The diagnostics that apply only if no node found a match. */
   6: required list<string> nearMisses
 }
 
-/** A document without its text; of an IRI the higher version stands, then the greater hash. */
+/** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */
 struct OntologyHead {
   1: required string iri
   2: required i64 version
-  /** SHA-256 of the document, in hex; empty where it was removed. */
+  /** SHA-256 of the document, in hex; empty if the document was removed. */
   3: required string contentHash
   4: required string mediaType
   5: required i32 bytes
@@ -261,37 +261,37 @@ struct OntologyHead {
 
 struct OntologyHeads {
   1: required NodeView node
-  /** Of all heads. */
+  /** Digest of all heads. */
   2: required string digest
-  /** Empty where the caller named the same digest. */
+  /** Empty if the caller sent the same digest. */
   3: required list<OntologyHead> heads
 }
 
 struct LogPosition {
-  /** Of the log: another one after a restart. */
+  /** Identifies the log; changes when the node restarts. */
   1: required i64 epoch
   2: required i64 next
 }
 
 struct LoggedChanges {
   1: required NodeView node
-  /** Where to read on. */
+  /** The position for the next read. */
   2: required LogPosition next
-  /** Whether the position was not known any more, so that changes may be missing. */
+  /** Whether the position was no longer available, so changes may have been missed. */
   3: required bool reset
   4: required list<string> entries
-  /** A byte for each entry: 0 there was nothing under it before, 1 there is nothing any more, 2 something changed. */
+  /** One byte per entry: 0 the entry was added, 1 it was removed, 2 its instances changed. */
   5: required binary kinds
 }
 
-/** Tokens that the answering node knows, a line of text each, in the order of their ids. */
+/** A page of the responding node's tokens, one line of text each, ordered by id. */
 struct TokenPage {
   1: required NodeView node
-  /** Of all that it knows. */
+  /** Digest of all its tokens. */
   2: required string digest
-  /** Empty where the caller named the same digest. */
+  /** Empty if the caller sent the same digest. */
   3: required list<string> tokens
-  /** Whether there are more behind the last one. */
+  /** Whether more tokens follow. */
   4: required bool more
 }
 
@@ -300,7 +300,11 @@ service Peer {
   NodeView hello(1: required Caller caller)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady)
 
-  /** @param brief whether the caller knows what asNamed means */
+  /**
+   * Applies a write as primary.
+   *
+   * @param brief whether the caller understands Decided.asNamed
+   */
   Decided decide(1: required Caller caller, 2: required Decision decision, 3: bool brief)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument, 5: tagbahn.StaleGeneration staleGeneration,
@@ -314,14 +318,14 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Whether these leases go on elsewhere; asked before one is ended. */
+  /** Returns the remaining time of leases. A home asks the other homes before it expires a lease. */
   LeasesLeft leases(1: required Caller caller, 2: required list<tagbahn.LeaseRef> leases)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
-   * Draws on the accounts of callers of the public API that the receiver keeps: so many calls of each are wanted, so many
-   * are given.
+   * Draws on the quotas that the receiver manages. Takes the number of calls wanted for each caller name, and returns
+   * the number granted.
    */
   list<i64> draw(1: required Caller caller, 2: required list<string> names, 3: required list<i64> wanted)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
@@ -334,103 +338,102 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /**
-   * Records of registrations, in the order of their buckets and ids, from a place on: of each the one node answers that
-   * is the first of its homes among these.
+   * Returns a page of registration records, ordered by bucket and id. Each record is returned by only one node: the
+   * first of its homes in `among`.
    *
-   * @param among the nodes that are asked, the receiver among them
-   * @param limit most records of one answer; there may be fewer and more behind them
+   * @param among the nodes being queried, including the receiver
+   * @param limit maximum number of records; a shorter page need not be the last
    */
   Copies registrations(1: required Caller caller, 2: required Place place, 3: required list<string> among,
                        4: required i32 limit)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** What the caller should hold, from a place on. */
+  /** State transfer: returns a page of the data that the caller should store. */
   Copies copies(1: required Caller caller, 2: required Place place)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
-   * What a node, the caller or another one, should hold of these instances. An answer that would be too large says in
-   * `next` behind which of them it ends; then the rest is to be asked for.
+   * Returns what `node` (the caller or another node) should store for these instances. If the response would be too
+   * large, `next` names the last instance included, and the caller requests the rest.
    */
   Copies copiesOf(1: required Caller caller, 2: required list<string> instanceIds, 3: required string node)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
-   * Compares what the receiver should hold of the instances of which the caller is the home of this rank (0 is the
-   * first), by bucket.
+   * Anti-entropy: compares, by bucket, what the receiver should store for the instances whose home of this rank (0 is
+   * the first) is the caller.
    */
   Compared compare(1: required Caller caller, 2: required i32 rank, 3: required list<i64> buckets)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** The tags that the receiver holds and that answer a question. */
+  /** Returns the receiver's tags that match a semantic query. */
   Matched match(1: required Caller caller, 2: required MatchQuestion question)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
-   * Changes at the receiver, from a position on; waits for some where there are none.
+   * Long-polls the receiver's change log.
    *
-   * @param touches whether of everything that changes answers, or of entries that come and go alone
-   * @param since absent: only where the log stands now
+   * @param touches true for every change that affects lookups, false for added and removed entries only
+   * @param since the position to read from; if absent, only the current position is returned
    */
   LoggedChanges changes(1: required Caller caller, 2: required bool touches, 3: LogPosition since,
                         4: required i32 limit, 5: required i64 waitMillis)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
-  /** The documents that the receiver knows. */
+  /** Lists the receiver's ontology documents. */
   OntologyHeads ontologies(1: required Caller caller, 2: required string digest)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
-  /** Bytes of a document from an offset on; fewer than asked for at its end. */
+  /** Returns a chunk of a document, starting at an offset. The last chunk may be shorter. */
   binary ontologyPart(1: required Caller caller, 2: required OntologyHead head, 3: required i32 offset)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument, 6: tagbahn.NotFound notFound)
 
-  /** The tokens that the receiver knows, behind an id. */
+  /** Returns the receiver's tokens whose ids follow `after`. */
   TokenPage tokens(1: required Caller caller, 2: required string digest, 3: required string after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
-  /** Checks an instance once, as the receiver's own record of it says; asked before it counts as failing. */
+  /** Probes an instance once, using the receiver's own record. A second opinion before a check counts as failing. */
   Checked check(1: required Caller caller, 2: required string instanceId)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Tells of tokens that are new or revoked. Answered once the receiver would know them after a restart. */
+  /** Announces new or revoked tokens. Returns once the receiver has persisted them. */
   void tokensChanged(1: required Caller caller, 2: required list<string> tokens)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
-   * Tells of a change, which the receiver then fetches from the caller and takes in. True where it has it, or something
-   * newer, once that is in force.
+   * Announces a changed document, which the receiver fetches from the caller and loads. Returns true once that
+   * version, or a newer one, is in effect.
    */
   bool ontologyChanged(1: required Caller caller, 2: required OntologyHead head)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 }
 
-/** How nodes find each other, and compare who is there. */
+/** Cluster membership: joining, and state exchange over a stream. */
 service Gossip {
 
   /**
-   * Where members reach the node; asked at its public port, of a node that is named as a seed.
+   * Returns the node's member address. Called on the public port of a seed.
    *
-   * @param encrypted whether the caller talks to members encrypted; refused where the node does otherwise
-   * @param version of what members say to each other, of the caller; refused where the node's is another. Nodes that don't
-   *     say it are of version 1.
+   * @param encrypted whether the caller encrypts member traffic; rejected if the node's setting differs
+   * @param version the caller's protocol version, 1 if absent; rejected if the node's version differs
    */
   string memberAddress(1: required string cluster, 2: bool encrypted = false, 3: i32 version = 1)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady)
 
   /**
-   * A message of membership over a stream, and what is answered to it: empty where that is nothing.
+   * Delivers a membership message over a stream. Returns the reply, which is empty if there is none.
    *
-   * @param sender where members reach the caller
-   * @param message its first byte is the version of what members say to each other; another one than the node's is refused
+   * @param sender the caller's member address
+   * @param message starts with a protocol version byte; rejected if the node's version differs
    */
   binary exchange(1: required string sender, 2: required binary message)
     throws (1: tagbahn.InvalidArgument invalidArgument, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,

@@ -1,19 +1,19 @@
 /**
- * Tagbahn: service discovery by meaning.
+ * Tagbahn: semantic service discovery.
  *
- * The public API of a registry node. Framed Thrift, binary or compact protocol, default port 21300.
- * Field ids, names and method names are a contract: they never change meaning and are never reused.
- * Optional fields and methods may be added.
+ * The public API of a registry node: framed Thrift, binary or compact protocol, default port 21300. Field ids, field
+ * names and method names never change meaning and are never reused. Optional fields and methods may be added.
  *
- * Limits, unless a node is configured otherwise: a frame, in or out, 16384000 bytes (pages end early rather
- * than pass it); a tag 8192 bytes of UTF-8, an instance id 512, a service name 255, metadata 65536 in all;
- * a lease 1 s to 24 h (clamped). Past a limit: InvalidArgument, naming it.
+ * Default limits (exceeding one throws InvalidArgument, which names the limit):
+ * - frame, in or out: 16384000 bytes; pages end early to stay below it
+ * - in bytes of UTF-8: tag 8192, instance id 512, service name 255, all metadata together 65536
+ * - lease: 1 s to 24 h (clamped, not rejected)
  *
- * Service names: no control characters, no blanks at either end, none of <>"{}|\^`, no ':' in front;
- * case matters.
+ * Service names are case-sensitive. They must not contain control characters or any of <>"{}|\^`, start or end with a
+ * space, or start with ':'.
  *
- * The types and methods marked (H) keep the shapes of Uber's Hyperbahn IDL, those marked (T) the shapes
- * of the thesis that added tags to it, so that a client generated from either IDL can call this service.
+ * Types and methods marked (H) are wire-compatible with Uber's Hyperbahn IDL, and those marked (T) with the IDL of the
+ * thesis that added tags to it. A client generated from either IDL can call this service.
  */
 namespace java io.tagbahn.thrift
 namespace py tagbahn
@@ -21,7 +21,7 @@ namespace js tagbahn
 namespace cpp tagbahn
 namespace go tagbahn
 
-// ---------------------------------------------------------------- context of a call
+// ---------------------------------------------------------------- call context
 
 enum Criticality {
   SHEDDABLE = 0
@@ -29,11 +29,11 @@ enum Criticality {
   CRITICAL = 2
 }
 
-/** Travels with every call. A node passes the remaining deadline on to the nodes that it asks. */
+/** Optional metadata of a call. A node passes the remaining deadline on to the nodes that it calls. */
 struct CallContext {
   /**
-   * Milliseconds that the caller still waits; work past it is dropped. Default 1000 for reads, 10000 for
-   * writes, 60000 for putOntology, waitMillis + 5000 where the call waits for a change.
+   * Milliseconds that the caller will still wait; work is dropped after that. Default: 1000 for reads, 10000 for
+   * writes, 60000 for putOntology, and waitMillis + 5000 for long polls.
    */
   1: optional i64 deadlineMillis
   2: optional Criticality criticality
@@ -41,8 +41,9 @@ struct CallContext {
   3: optional string caller
   /** W3C trace context, the value of a `traceparent` header. */
   4: optional string traceParent
+  /** Access token, if the cluster requires one. */
   5: optional string token
-  /** 0 for the first try, 1 for the first retry, and so on. */
+  /** 0 for the first attempt, 1 for the first retry, and so on. */
   6: optional i32 attempt
 }
 
@@ -54,27 +55,27 @@ exception NoPeersAvailable {
   2: required string serviceName
 }
 
-/** (H) The name is empty or not allowed. */
+/** (H) The service name is empty or invalid. */
 exception InvalidServiceName {
   1: required string message
   2: required string serviceName
 }
 
 exception InvalidArgument {
-  /** The field at fault, as a path: `serviceTags[3]`. */
+  /** Path of the invalid field, for example `serviceTags[3]`. */
   1: required string field
   2: required string message
 }
 
-/** The node can't answer truthfully yet (it is starting, or being filled). Never an empty success instead. */
+/** The node is starting or bootstrapping its data. It throws this instead of returning an empty result. */
 exception NotReady {
   1: required string message
   2: optional i64 retryAfterMillis
 }
 
-/** What a rejected caller should do. */
+/** Tells a caller what to do after its request was shed. */
 enum Signal {
-  /** This node is busy, another may not be. */
+  /** This node is busy: retry on another node. */
   TRY_ELSEWHERE = 1
   /** The registry is busy: wait `retryAfterMillis`. */
   RETRY_AFTER = 2
@@ -88,6 +89,7 @@ exception Overloaded {
   3: optional string message
 }
 
+/** The instance, ontology or token does not exist. */
 exception NotFound {
   1: required string message
 }
@@ -100,11 +102,11 @@ exception StaleGeneration {
 }
 
 enum Denial {
-  /** There was no token, and one is needed. */
+  /** A token is required, but none was sent. */
   NO_TOKEN = 1
-  /** The token is none that holds: unknown, ended or revoked. */
+  /** The token is unknown, expired or revoked. */
   BAD_TOKEN = 2
-  /** The token holds, and doesn't allow this call. */
+  /** The token is valid but does not permit this call. */
   NOT_ALLOWED = 3
 }
 
@@ -123,74 +125,75 @@ struct Locality {
 
 enum InstanceStatus {
   UP = 1
-  /** Finishes what it has, takes nothing new: not handed out. */
+  /** Finishing its current work. Not returned by lookups. */
   DRAINING = 2
-  /** Taken out by an operator: not handed out, whatever its heartbeats say. */
+  /** Taken out of service by an operator. Not returned by lookups, regardless of heartbeats. */
   OUT_OF_SERVICE = 3
 }
 
 enum CheckKind {
-  /** The port takes a connection; with TLS, a handshake comes to its end. */
+  /** Passes if the port accepts a connection and, with TLS, completes the handshake. */
   TCP = 1
-  /** A GET is answered with 200 to 299; redirections are not followed. */
+  /** Passes if a GET returns a status from 200 to 299. Redirects are not followed. */
   HTTP = 2
-  /** `grpc.health.v1.Health/Check` answers SERVING, over HTTP/2. */
+  /** Passes if `grpc.health.v1.Health/Check` returns SERVING over HTTP/2. */
   GRPC = 3
 }
 
 /**
- * How the registry itself checks an instance, besides its heartbeats. The check goes to the instance's own host.
- * One node checks each instance; while the check fails the instance is not handed out.
+ * An active health check that the registry runs against the instance's host, in addition to heartbeats. One node
+ * checks each instance. Lookups do not return an instance while its check is failing.
  */
 struct HealthCheck {
   1: optional CheckKind kind
-  /** One of the instance's named ports; absent: its main one. */
+  /** One of the instance's named ports. Default: the main port. */
   2: optional string portName
-  /** HTTP: path and query, beginning with '/', at most 2048 characters of ASCII. Default '/'. */
+  /** HTTP only: path and query, starting with '/', at most 2048 ASCII characters. Default '/'. */
   3: optional string path
-  /** HTTP: of the Host header. Default: the instance's address. */
+  /** HTTP only: value of the Host header. Default: the instance's address. */
   4: optional string hostHeader
-  /** gRPC: the service that is asked for. Default: the server as a whole. */
+  /** gRPC only: the service to check. Default: the whole server. */
   5: optional string grpcService
   /** 500 to 3600000; default 10000. */
   6: optional i64 intervalMillis
-  /** 10 to 60000, at most the interval; default 2000, or the interval where that is less. */
+  /** 10 to 60000, and at most the interval. Default 2000, or the interval if that is shorter. */
   7: optional i64 timeoutMillis
-  /** Checks that must pass in a row until the instance is handed out again, 1..100; default 2. */
+  /** Consecutive successes that make a failing instance healthy again, 1 to 100. Default 2. */
   8: optional i32 up
-  /** Checks that must fail in a row until it isn't, 1..100; default 3. */
+  /** Consecutive failures that make an instance unhealthy, 1 to 100. Default 3. */
   9: optional i32 down
-  /** By TLS, whoever the certificate was issued to; default: without. */
+  /** Connect with TLS, without verifying the certificate. Default false. */
   10: optional bool tls
 }
 
 /** One running copy of a service. */
 struct Instance {
-  /** Unique in the registry. Absent: the registry uses `serviceName/host:port`. */
+  /** Unique within the registry. Default `serviceName/host:port`. */
   1: optional string id
   2: required string serviceName
-  /** IPv4, IPv6 or a host name; what callers connect to. */
+  /** The IPv4 address, IPv6 address or host name that callers connect to. */
   3: required string host
-  /** 1..65535. */
+  /** 1 to 65535. */
   4: required i32 port
   5: optional map<string, i32> namedPorts
   6: optional Locality locality
-  /** 0..65535, default 100; one of 0 is handed out, and takes no traffic from clients that balance. */
+  /** 0 to 65535, default 100. Lookups return an instance of weight 0, but load balancers send it no traffic. */
   7: optional i32 weight
   8: optional map<string, string> metadata
   9: optional InstanceStatus status
-  /** Absent: the registry goes by its heartbeats alone. */
+  /** If absent, only heartbeats determine whether the instance is alive. */
   10: optional HealthCheck check
 }
 
 enum RegisterMode {
-  /** The instance and its tags are from now on as given. */
+  /** Replaces the instance and all its tags. */
   REPLACE = 0
   /**
-   * The tags given are added (a long list may be sent in parts). ADD and REMOVE leave the instance's other
-   * fields alone, renew its lease, and throw NotFound where it isn't registered.
+   * Adds the given tags, so a long list can be sent in parts. ADD and REMOVE keep the instance's other fields, renew
+   * its lease, and throw NotFound if it is not registered.
    */
   ADD = 1
+  /** Removes the given tags. */
   REMOVE = 2
 }
 
@@ -198,14 +201,14 @@ struct RegisterQuery {
   1: required Instance instance
   /** IRIs, statements `<s> <p> <o>`, or plain names. The service name is always registered as well. */
   2: required list<string> serviceTags
-  /** Asked for; the registry may clamp it. Default 30000. */
+  /** Requested lease duration; the registry may clamp it. Default 30000. */
   3: optional i64 leaseMillis
   4: optional RegisterMode mode
   /**
-   * Orders the registrations of one instance, whatever way they take: a client gives a number that grows
-   * (milliseconds of its clock will do). REPLACE and REMOVE need a higher one than the registry knows;
-   * parts sent with ADD may carry that of the REPLACE they belong to. Absent: the node chooses, above what
-   * it knows and not below its clock. One more than five minutes ahead of the node's clock is refused.
+   * Orders the registrations of one instance, in whatever order they arrive. Send an increasing number, such as your
+   * clock in milliseconds. REPLACE and REMOVE need a higher generation than the registry knows; parts sent with ADD
+   * may repeat the generation of their REPLACE. If absent, the node picks one above any it knows and not below its
+   * clock. A generation more than five minutes ahead of the node's clock is rejected.
    */
   5: optional i64 generation
   10: optional CallContext context
@@ -218,12 +221,12 @@ struct TagWarning {
 
 struct LeaseGrant {
   1: required string instanceId
-  /** Grows with every registration of the instance; an older one never overrides a newer one. */
+  /** Increases with each registration of the instance. An older generation never overrides a newer one. */
   2: required i64 generation
   3: required i64 leaseMillis
   /** How often to send a heartbeat. */
   4: required i64 heartbeatMillis
-  /** Copies of the registration record made before this answer, and wanted. */
+  /** Replicas that stored the registration before this response, and the number that should store it. */
   5: required i32 copiesMade
   6: required i32 copiesWanted
   7: optional list<TagWarning> warnings
@@ -231,7 +234,7 @@ struct LeaseGrant {
 
 struct LeaseRef {
   1: required string instanceId
-  /** In deregister, 0 stands for the present one. */
+  /** For deregister, 0 means the current generation. */
   2: required i64 generation
 }
 
@@ -241,9 +244,9 @@ struct HeartbeatQuery {
 }
 
 struct HeartbeatResult {
-  /** Leases that the registry doesn't know: register these again, in full. */
+  /** Leases that the registry does not know. Register these instances again, with all their tags. */
   1: required list<LeaseRef> unknown
-  /** A newer registration of the same instance exists: another process has taken its place. */
+  /** Leases replaced by a newer registration of the same instance id, made by another process. */
   2: optional list<LeaseRef> superseded
 }
 
@@ -252,7 +255,7 @@ struct DeregisterQuery {
   10: optional CallContext context
 }
 
-/** An operator's word. It stands over what the instance says of itself, also when that registers again. */
+/** A status override. It takes precedence over the instance's own status, and survives re-registration. */
 struct StatusQuery {
   1: required string instanceId
   2: required InstanceStatus status
@@ -274,7 +277,7 @@ union IpAddress {
   2: binary ipv6
 }
 
-/** (H) Where the instance gave a host name, `ip` is 0.0.0.0 and `instance.host` holds the name. */
+/** (H) If the instance registered a host name, `ip` is 0.0.0.0 and `instance.host` has the name. */
 struct ServicePeer {
   1: required IpAddress ip
   2: required i32 port
@@ -293,19 +296,19 @@ struct TagDiscoveryQuery {
   10: optional CallContext context
 }
 
-/** (T) A tag that no live instance carries is absent. Tags are spelt as in the query. */
+/** (T) Instances by tag, spelled as in the query. A tag without live instances is omitted. */
 struct TagDiscoveryResult {
   1: required map<string, list<ServicePeer>> peers
-  /** True where owners did not answer or leases are held past their end: the answer may be incomplete or stale. */
+  /** The result may be incomplete or stale: some owners did not respond, or lease expiry is paused. */
   2: optional bool degraded
 }
 
-/** (T) Every registered entry, service names and tags alike, in the order of their UTF-8 bytes. */
+/** (T) Lists all registered entries (service names and tags), ordered by their UTF-8 bytes. */
 struct ServiceNamesQuery {
   1: optional string prefix
   /** Default and maximum 100000. */
   2: optional i32 limit
-  /** `nextCursor` of the page before; good at any node. */
+  /** The `nextCursor` of the previous page. Valid on any node. */
   3: optional string cursor
   10: optional CallContext context
 }
@@ -316,15 +319,15 @@ struct ServiceNamesResult {
   3: optional bool degraded
 }
 
-/** How the requested term R and the advertised term A relate; a statement's is its weakest position. */
+/** How the advertised term A relates to the requested term R. A statement has the degree of its weakest position. */
 enum Degree {
-  /** The same, or equivalent. */
+  /** A is the same as R, or equivalent to it. */
   EXACT = 1
   /** A is narrower than R. */
   SPECIALISES = 2
   /** A is broader than R. */
   GENERALISES = 3
-  /** One position narrower, another broader. */
+  /** One position is narrower and another is broader. */
   OVERLAP = 4
 }
 
@@ -333,52 +336,52 @@ enum MatchMode {
   SPECIALISE = 0
   /** EXACT and GENERALISES. */
   COVER = 1
-  /** All degrees, OVERLAP too, best first. */
+  /** All degrees, including OVERLAP, best first. */
   ANY = 2
 }
 
 struct SemanticQuery {
-  /** A concept IRI, bare or in brackets, or a statement whose terms may be `*`. */
+  /** A concept IRI, with or without angle brackets, or a statement whose terms may be `*`. */
   1: required string pattern
   2: optional MatchMode mode
   3: optional bool explain
-  /** Most matches to return, best first. Default 10000, at most 100000. */
+  /** Maximum number of matches, best first. Default 10000, at most 100000. */
   4: optional i32 limit
-  /** For a concept: also statement tags whose subject matches. */
+  /** If the pattern is a concept, also match statement tags by their subject. */
   5: optional bool subjects
-  /** Hosts nearest to this place come first. */
+  /** Sort instances by their distance from this locality, nearest first. */
   6: optional Locality near
   10: optional CallContext context
 }
 
 struct SemanticMatch {
-  /** In canonical spelling. */
+  /** The registered tag, in canonical form. */
   1: required string tag
   2: required Degree degree
-  /** Fewest axiom steps between what was asked and the tag; equivalences count 0. */
+  /** Number of axioms on the shortest path from the pattern to the tag. Equivalences count as 0. */
   3: required i32 distance
   4: required list<ServicePeer> peers
-  /** The axioms on that path, one an entry, in N-Triples terms, from what was asked to the tag. */
+  /** The axioms on that path in N-Triples terms, one per element, from the pattern to the tag. */
   5: optional list<string> explanation
 }
 
 struct SemanticResult {
   1: required list<SemanticMatch> matches
-  /** Identifies the set of ontologies that answered. */
+  /** Identifies the set of ontologies used for this result. */
   2: required string ontologyVersion
   3: optional bool degraded
-  /** For people: unknown terms, near misses. */
+  /** Human-readable hints, such as unknown terms and near misses. */
   4: optional list<string> diagnostics
 }
 
-// ---------------------------------------------------------------- catalogue and watches
+// ---------------------------------------------------------------- catalog and watches
 
-/** All entries, first in pages, then as changes: the way a client keeps its own copy for inference. */
+/** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
 struct CatalogQuery {
-  /** Absent: from the beginning. One that a node doesn't know is answered with a reset. */
+  /** The token of the previous page; absent to start over. An unknown token causes a reset. */
   1: optional string token
   2: optional i32 limit
-  /** How long to wait for a change where there is none. Default 0, at most 60000. */
+  /** How long to wait if there is no change. Default 0, at most 60000. */
   3: optional i64 waitMillis
   10: optional CallContext context
 }
@@ -387,9 +390,9 @@ struct CatalogPage {
   1: required list<string> added
   2: required list<string> removed
   3: required string token
-  /** More pages are ready now. */
+  /** More pages are available immediately. */
   4: required bool more
-  /** True on every first page: drop the copy, a new one begins here. */
+  /** True on every first page: discard the local copy and start a new one from this page. */
   5: required bool reset
 }
 
@@ -398,16 +401,17 @@ union WatchTarget {
   2: SemanticQuery semantic
 }
 
+/** A long poll that returns when the result differs from the one that the token identifies. */
 struct WatchQuery {
   1: required WatchTarget target
-  /** Absent, or not known to the node: the present answer at once. */
+  /** The token of the previous result. If absent or unknown, the current result is returned at once. */
   2: optional string token
   /** Default 30000, at most 60000. */
   3: optional i64 waitMillis
   10: optional CallContext context
 }
 
-/** The whole present answer, each time it changes; quick changes are merged. Only the token where nothing did. */
+/** The full current result, or only the token if nothing changed. Rapid changes are coalesced. */
 struct WatchResult {
   1: required string token
   2: required bool changed
@@ -432,18 +436,18 @@ struct PutOntologyQuery {
   2: required binary document
   /** `text/turtle`, `application/rdf+xml`, `application/n-triples`, `application/ld+json`. */
   3: required string mediaType
-  /** Say what would change, and change nothing. */
+  /** Report the effect without changing anything. */
   4: optional bool dryRun
-  /** `gzip`, or absent. Up to 64 MiB once unpacked. */
+  /** `gzip`, or absent. The document may have up to 64 MiB after decompression. */
   5: optional string contentEncoding
   10: optional CallContext context
 }
 
 struct OntologyEffect {
-  /** Registered tags whose set of matching concepts grows or shrinks. */
+  /** Numbers of registered tags whose set of matching concepts grows, and shrinks. */
   1: required i32 tagsGaining
   2: required i32 tagsLosing
-  /** Examples, in words. */
+  /** Human-readable examples. */
   3: required list<string> examples
 }
 
@@ -455,7 +459,7 @@ struct OntologyReceipt {
 
 struct OntologyQuery {
   1: required string iri
-  /** For getOntology: `gzip` where the caller takes that; a document that fits no message otherwise needs it. */
+  /** For getOntology: `gzip` if the caller accepts it. Required for a document that exceeds a frame uncompressed. */
   2: optional string acceptEncoding
   10: optional CallContext context
 }
@@ -471,46 +475,46 @@ struct OntologyDocument {
 // ---------------------------------------------------------------- access
 
 enum Scope {
-  /** Lookups, listings, watches, ontologies. */
+  /** Look up, list and watch; read ontologies. */
   READ = 1
-  /** To register, to renew leases, to deregister. */
+  /** Register, renew leases and deregister. */
   REGISTER = 2
-  /** To set statuses, to deregister what others registered; without limits, to make and revoke tokens. */
+  /** Override statuses and deregister others' instances. A token without limits can also create and revoke tokens. */
   OPERATE = 3
-  /** To put and remove ontologies. */
+  /** Put and remove ontologies. */
   ONTOLOGY = 4
 }
 
-/** What a token is limited to; all lists empty or absent: to nothing. */
+/** Restricts a token to some names and tags. If all lists are empty or absent, the token is unrestricted. */
 struct TokenLimits {
   /** Service names. */
   1: optional list<string> names
-  /** Beginnings of service names. */
+  /** Prefixes of service names. */
   2: optional list<string> namePrefixes
-  /** Beginnings of tags in canonical spelling. */
+  /** Prefixes of tags in canonical form. */
   3: optional list<string> tagPrefixes
-  /** IRIs of concepts: these and what lies under them. */
+  /** Concept IRIs. Each includes its narrower concepts. */
   4: optional list<string> concepts
 }
 
 struct TokenQuery {
   1: required list<Scope> scopes
   2: optional TokenLimits limits
-  /** Absent: it holds until it is revoked. */
+  /** If absent, the token is valid until revoked. */
   3: optional i64 ttlMillis
-  /** For people: what it is for. At most 256 bytes. */
+  /** A human-readable description, at most 256 bytes. */
   4: optional string note
   10: optional CallContext context
 }
 
 struct TokenInfo {
-  /** What it is known by; no secret. */
+  /** Public identifier of the token; not a secret. */
   1: required string id
   2: required list<Scope> scopes
   3: required TokenLimits limits
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   4: required i64 createdMillis
-  /** Id of the token with which it was made; `bootstrap` where it was made at a node's own machine. */
+  /** Id of the token that created this one, or `bootstrap` if it was created locally on a node's machine. */
   5: required string createdBy
   6: optional i64 expiresMillis
   7: optional i64 revokedMillis
@@ -518,10 +522,10 @@ struct TokenInfo {
 }
 
 struct NewToken {
-  /** The token itself, told this once: nobody keeps it. */
+  /** The secret. It is returned only once and is not stored. */
   1: required string token
   2: required TokenInfo info
-  /** For people: what it may do that may not have been meant; nodes that have not heard of it yet. */
+  /** Human-readable warnings: permissions that may be unintended, and nodes that have not received the token yet. */
   3: required list<string> warnings
 }
 
@@ -547,7 +551,7 @@ struct MemberInfo {
   3: required MemberState state
   4: required i64 incarnation
   5: optional Locality locality
-  /** Share of the ring, 0..1. */
+  /** Fraction of the ring that the member owns, from 0 to 1. */
   6: optional double ringShare
 }
 
@@ -556,7 +560,7 @@ struct NodeStatus {
   2: required string version
   3: required bool ready
   4: required i32 replicas
-  /** These three are withheld, as -1 and an empty text, from callers that may not read. */
+  /** Callers without READ get -1 for `tags` and `instances`, and an empty `ontologyVersion`. */
   5: required i64 tags
   6: required i64 instances
   7: required string ontologyVersion
@@ -564,8 +568,8 @@ struct NodeStatus {
 }
 
 /**
- * Everything a caller needs. Generate from this file in C and C++, where `register` is a keyword;
- * in other languages generate from registry.thrift, which adds `register`, the same as `advertise`.
+ * The complete client API. In C and C++, where `register` is a keyword, generate from this file. In other languages
+ * generate from registry.thrift, which adds `register` as an alias of `advertise`.
  */
 service Discovery {
 
@@ -575,34 +579,38 @@ service Discovery {
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized,
             6: StaleGeneration staleGeneration, 7: NotFound notFound)
 
+  /** Renews leases. */
   HeartbeatResult heartbeat(1: required HeartbeatQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**
-   * Idempotent; of an unknown instance, done. Nothing as old or older brings the instance back, also if it
-   * arrives later. An older generation than the present one: StaleGeneration, and nothing changes.
+   * Removes an instance. Idempotent, and succeeds for an unknown instance. A registration with the same or an older
+   * generation cannot revive the instance, even if it arrives later. Throws StaleGeneration, and changes nothing, if
+   * the generation is older than the current one.
    */
   void deregister(1: required DeregisterQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded,
             5: Unauthorized unauthorized, 6: StaleGeneration staleGeneration)
 
+  /** Overrides an instance's status. */
   void setStatus(1: required StatusQuery query)
     throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** (H) */
+  /** (H) Returns the live instances of a service. */
   DiscoveryResult discover(1: required DiscoveryQuery query)
     throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidServiceName invalidServiceName,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** (T) Throws NoPeersAvailable only where no tag has a live instance. */
+  /** (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any. */
   TagDiscoveryResult tagDiscover(1: required TagDiscoveryQuery query)
     throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidArgument invalidArgument,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** (T) */
+  /** (T) Lists service names and tags, one page at a time. */
   ServiceNamesResult serviceNames(1: required ServiceNamesQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
+  /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */
   SemanticResult semanticDiscover(1: required SemanticQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
@@ -627,24 +635,24 @@ service Discovery {
   list<MemberInfo> members(1: CallContext context)
     throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** The ids of the nodes that own a tag, first owner first. */
+  /** Returns the ids of the nodes that own a tag, first owner first. */
   list<string> owners(1: required string tag, 2: CallContext context)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** Answers in every state, at once: also the way to measure a round trip. */
+  /** Responds immediately in every state, so it also serves as a ping. */
   NodeStatus status(1: CallContext context)
 
-  /** Makes a token. Needs one that may operate, has no limits, and all scopes that the new one is to have. */
+  /** Creates a token. Requires an unrestricted token with OPERATE and every scope of the new token. */
   NewToken createToken(1: required TokenQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** All tokens that are known, without their secrets. */
+  /** Lists all tokens, without their secrets. */
   list<TokenInfo> listTokens(1: CallContext context)
     throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /**
-   * From then on it is refused: at once where the call was answered, at other nodes when they have heard of it, within a
-   * second or so. The ids of nodes that could not be told at once.
+   * Revokes a token: immediately on this node, and on the others within about a second. Returns the ids of the nodes
+   * that could not be notified immediately.
    */
   list<string> revokeToken(1: required TokenIdQuery query)
     throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded,
