@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
@@ -98,7 +98,7 @@ final class BenchedNode implements AutoCloseable {
         }
         NodeConfig config = NodeConfig.parse(settings);
         try (Node node = Node.start(config);
-                RpcLoops loops = RpcLoops.start("echo", threads, System::nanoTime);
+                EventLoops loops = EventLoops.start("echo", threads, System::nanoTime);
                 RpcServer echo = RpcServer.start(loops, loopback(0), EchoAnswers.service(), RpcLimits.defaults());
                 BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             out.println(

@@ -8,9 +8,9 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
@@ -98,7 +98,7 @@ public final class ClusterBench {
                 Path data = Files.createTempDirectory("tagbahn-bench");
                 benched.add(opened(opened, BenchedNode.start(List.of(), 1, data, settings)));
             }
-            RpcLoops loops = opened(opened, RpcLoops.start("bench", 1, System::nanoTime));
+            EventLoops loops = opened(opened, EventLoops.start("bench", 1, System::nanoTime));
             List<RpcClient> nodes = new ArrayList<>();
             for (BenchedNode node : benched) {
                 nodes.add(opened(

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -56,7 +56,7 @@ public final class EchoBench {
     private static void thrift(
             PrintStream out, RpcClientConfig config, int threads, int connections, int inFlight, Duration duration)
             throws InterruptedException {
-        try (RpcLoops loops = RpcLoops.start("echo", threads, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("echo", threads, System::nanoTime);
                 RpcServer server = RpcServer.start(
                         loops,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

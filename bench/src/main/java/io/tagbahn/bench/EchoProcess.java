@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class EchoProcess implements AutoCloseable {
     public static void main(String[] args) throws IOException {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         int threads = Math.min(Runtime.getRuntime().availableProcessors(), 16); // as many as a node takes
-        try (RpcLoops loops = RpcLoops.start("echo", threads, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("echo", threads, System::nanoTime);
                 RpcServer echo = RpcServer.start(loops, anyPort, EchoAnswers.service(), RpcLimits.defaults());
                 BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             System.out.println("ready " + echo.address().getPort());

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
-import io.tagbahn.server.security.SealedPackets;
+import io.tagbahn.server.security.AesGcmPackets;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Instance;
@@ -48,7 +48,7 @@ public final class EncryptionBench {
 
     public static void main(String[] args) {
         int rounds = args.length > 2 ? Integer.parseInt(args[2]) : 200;
-        try (RpcLoops loops = RpcLoops.start("bench", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("bench", 1, System::nanoTime);
                 RpcClient plainNode = client(loops, args[0]);
                 RpcClient keyedNode = client(loops, args[1])) {
             EncryptionBench plain = new EncryptionBench(plainNode);
@@ -65,7 +65,7 @@ public final class EncryptionBench {
         packets(1_371);
     }
 
-    private static RpcClient client(RpcLoops loops, String text) {
+    private static RpcClient client(EventLoops loops, String text) {
         int colon = text.lastIndexOf(':');
         InetSocketAddress address =
                 new InetSocketAddress(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
@@ -123,8 +123,8 @@ public final class EncryptionBench {
     private static void packets(int bytes) {
         byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
-        SealedPackets sender = seal(key);
-        SealedPackets receiver = seal(key);
+        AesGcmPackets sender = seal(key);
+        AesGcmPackets receiver = seal(key);
         byte[] packet = new byte[bytes];
         byte[][] sealed = new byte[PACKETS][];
         double[] sealNanos = new double[5];
@@ -150,8 +150,8 @@ public final class EncryptionBench {
                 bytes, sealNanos[0] / 1e3, openNanos[0] / 1e3, sealNanos.length);
     }
 
-    private static SealedPackets seal(byte[] key) {
-        return new SealedPackets(
+    private static AesGcmPackets seal(byte[] key) {
+        return new AesGcmPackets(
                 () -> List.of(new SecretKeySpec(key, "AES")), "tagbahn", new SecureRandom(), System::nanoTime);
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.thrift.Discovery;
@@ -104,7 +104,7 @@ public final class FrameFuzz {
     /** Fuzzes a server of its own, which has to be as it was when all connections are gone. */
     static Report self(long seed, BooleanSupplier goesOn, LongSupplier nanoTicker)
             throws IOException, TException, InterruptedException {
-        try (RpcLoops loops = RpcLoops.start("fuzzed", 1, nanoTicker);
+        try (EventLoops loops = EventLoops.start("fuzzed", 1, nanoTicker);
                 RpcServer server = RpcServer.start(
                         loops,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -181,7 +181,7 @@ public final class FrameFuzz {
     Report run(BooleanSupplier goesOn) throws TException, InterruptedException {
         SplittableRandom random = new SplittableRandom(seed);
         FuzzFrames frames = new FuzzFrames(random);
-        try (RpcLoops loops = RpcLoops.start("good-client", 1, nanoTicker);
+        try (EventLoops loops = EventLoops.start("good-client", 1, nanoTicker);
                 RpcClient good = RpcClient.create(loops, target, RpcClientConfig.defaults(), random.split());
                 FuzzSocket socket = new FuzzSocket(target, random)) {
             String asBefore = identity(good);

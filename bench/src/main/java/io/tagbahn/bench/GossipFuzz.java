@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Instance;
 import io.tagbahn.thrift.MemberInfo;
@@ -105,7 +105,7 @@ public final class GossipFuzz {
     }
 
     private void run(long endNanos) throws Exception {
-        try (RpcLoops loops = RpcLoops.start("good-client", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("good-client", 1, System::nanoTime);
                 DatagramSocket datagrams = new DatagramSocket()) {
             List<FuzzSocket> streams = new ArrayList<>();
             for (InetSocketAddress node : nodes) {

@@ -13,14 +13,14 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
-import io.tagbahn.wire.WireMeaning;
+import io.tagbahn.wire.WireSemantics;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -114,7 +114,7 @@ public final class MeaningBench {
                                 .map(node -> node.address().toString())
                                 .toArray(String[]::new))
                         .withCall(RegistryClientConfig.defaults().call().withReadTimeout(DEADLINE)));
-                RpcLoops loops = RpcLoops.start("bench", 2, System::nanoTime)) {
+                EventLoops loops = EventLoops.start("bench", 2, System::nanoTime)) {
             put(client, loops);
             if (wants("query") || wants("copy") || wants("watch")) {
                 register(client);
@@ -138,7 +138,7 @@ public final class MeaningBench {
         }
     }
 
-    static RpcClient client(RpcLoops loops, InetSocketAddress address) {
+    static RpcClient client(EventLoops loops, InetSocketAddress address) {
         return RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(1));
     }
 
@@ -157,7 +157,7 @@ public final class MeaningBench {
 
     // ------------------------------------------------------------ ontologies
 
-    private void put(RegistryClient client, RpcLoops loops) throws Exception {
+    private void put(RegistryClient client, EventLoops loops) throws Exception {
         List<OntologyFile> files = new ArrayList<>();
         files.add(new OntologyFile(new Iri(Dbpedia.NAMESPACE), RdfFormat.TURTLE, dbpedia.document()));
         Path more = Path.of(options.getOrDefault("--ontologies", "ontology/src/test/resources/ontologies"));
@@ -184,7 +184,7 @@ public final class MeaningBench {
         printMemory(heapBefore);
     }
 
-    private void putAll(RegistryClient client, RpcLoops loops, List<OntologyFile> files) throws Exception {
+    private void putAll(RegistryClient client, EventLoops loops, List<OntologyFile> files) throws Exception {
         Histogram lookups = whileProbed(loops, () -> {
             for (OntologyFile file : files) {
                 long begun = System.nanoTime();
@@ -206,7 +206,7 @@ public final class MeaningBench {
     }
 
     /** How long lookups take while something is done. */
-    private Histogram whileProbed(RpcLoops loops, Work work) throws Exception {
+    private Histogram whileProbed(EventLoops loops, Work work) throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         Histogram lookups = new Histogram(HOUR_NANOS, 3);
         Thread prober = new Thread(() -> probe(loops, over, lookups), "prober");
@@ -227,7 +227,7 @@ public final class MeaningBench {
     }
 
     /** A lookup each millisecond, one at a time, at the first node. */
-    private void probe(RpcLoops loops, AtomicBoolean over, Histogram into) {
+    private void probe(EventLoops loops, AtomicBoolean over, Histogram into) {
         try {
             RpcClient node = client(loops, addresses.get(0));
             while (!over.get()) {
@@ -314,9 +314,9 @@ public final class MeaningBench {
 
     // ------------------------------------------------------------ questions
 
-    private void query(RpcLoops loops) throws Exception {
+    private void query(EventLoops loops) throws Exception {
         List<Discovery.semanticDiscover_args> questions = queries(10).stream()
-                .map(query -> new Discovery.semanticDiscover_args(WireMeaning.toWire(query)))
+                .map(query -> new Discovery.semanticDiscover_args(WireSemantics.toWire(query)))
                 .toList();
         RpcClient node = client(loops, addresses.get(0));
         Histogram status = new Histogram(HOUR_NANOS, 3);

@@ -10,14 +10,14 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchTarget;
-import io.tagbahn.wire.WireMeaning;
+import io.tagbahn.wire.WireSemantics;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -41,14 +41,14 @@ final class MeaningWatches {
     private static final int CONNECTIONS = 50;
 
     private final RegistryClient client;
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final List<InetSocketAddress> addresses;
     private final List<String> tags;
     private final PrintStream out;
 
     MeaningWatches(
             RegistryClient client,
-            RpcLoops loops,
+            EventLoops loops,
             List<InetSocketAddress> addresses,
             List<String> tags,
             PrintStream out) {
@@ -79,7 +79,7 @@ final class MeaningWatches {
         for (int i = 0; i < watches; i++) {
             WatchTarget target = i % 2 == 0
                     ? WatchTarget.serviceTags(List.of("changing" + i % CHANGING))
-                    : WatchTarget.semantic(WireMeaning.toWire(meant.get(i % meant.size())));
+                    : WatchTarget.semantic(WireSemantics.toWire(meant.get(i % meant.size())));
             poll(clients.get(i % clients.size()), target, Optional.empty(), told, over);
         }
         TimeUnit.SECONDS.sleep(3);

@@ -8,9 +8,9 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.LeaseRef;
@@ -73,7 +73,7 @@ public final class NodeBench {
         Duration duration = Duration.ofSeconds(argument(args, 3, 5));
         Path data = Files.createTempDirectory("tagbahn-bench");
         try (BenchedNode benched = BenchedNode.start(List.of(), threads, data);
-                RpcLoops loops = RpcLoops.start("bench", threads, System::nanoTime);
+                EventLoops loops = EventLoops.start("bench", threads, System::nanoTime);
                 RpcClient node = client(loops, benched.node(), 1);
                 RpcClient echo = client(loops, benched.echo(), 2)) {
             NodeBench bench = new NodeBench(System.out, triples(), node, echo);
@@ -89,7 +89,7 @@ public final class NodeBench {
         return args.length > index ? Integer.parseInt(args[index]) : otherwise;
     }
 
-    private static RpcClient client(RpcLoops loops, InetSocketAddress address, int seed) {
+    private static RpcClient client(EventLoops loops, InetSocketAddress address, int seed) {
         return RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(seed));
     }
 
@@ -169,7 +169,7 @@ public final class NodeBench {
     }
 
     /** Lookups of one tag each, over many connections with many calls in flight; node and echo in turn. */
-    private void load(RpcLoops loops, BenchedNode benched, int connections, int inFlight, Duration duration)
+    private void load(EventLoops loops, BenchedNode benched, int connections, int inFlight, Duration duration)
             throws Exception {
         prime(
                 EchoAnswers.PRIME + "tagDiscover",
@@ -187,7 +187,7 @@ public final class NodeBench {
     }
 
     private LoopOutcome load(
-            RpcLoops loops, InetSocketAddress address, int connections, int inFlight, Duration duration)
+            EventLoops loops, InetSocketAddress address, int connections, int inFlight, Duration duration)
             throws InterruptedException {
         List<RpcClient> clients = new ArrayList<>();
         for (int i = 0; i < connections; i++) {

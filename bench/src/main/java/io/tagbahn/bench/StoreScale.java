@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Instance;
 import io.tagbahn.thrift.RegisterQuery;
@@ -68,7 +68,7 @@ public final class StoreScale {
     private void run() throws Exception {
         Path folder = Files.createTempDirectory("store-scale");
         try (BenchedNode node = BenchedNode.start(List.of(jvm.split(" +", -1)), 2, folder);
-                RpcLoops loops = RpcLoops.start("store-scale", 1, System::nanoTime);
+                EventLoops loops = EventLoops.start("store-scale", 1, System::nanoTime);
                 RpcClient client =
                         RpcClient.create(loops, node.node(), RpcClientConfig.defaults(), new SplittableRandom(1))) {
             measure(node, client);

@@ -5,9 +5,9 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Instance;
 import io.tagbahn.thrift.RegisterQuery;
@@ -122,7 +122,7 @@ public final class TagFuzz {
         SplittableRandom random = new SplittableRandom(seed);
         InetSocketAddress socket =
                 InetSocketAddress.createUnresolved(address.host().toString(), address.port());
-        try (RpcLoops loops = RpcLoops.start("tag-fuzz", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("tag-fuzz", 1, System::nanoTime);
                 RpcClient node = RpcClient.create(loops, socket, RpcClientConfig.defaults(), random.split())) {
             TagFuzz fuzz = new TagFuzz(node, triples(), random);
             try {

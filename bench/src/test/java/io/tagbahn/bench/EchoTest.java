@@ -3,10 +3,10 @@ package io.tagbahn.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +21,7 @@ class EchoTest {
 
     @Test
     void callsInAClosedLoopAreCounted() throws Exception {
-        try (RpcLoops loops = RpcLoops.start("echo", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("echo", 1, System::nanoTime);
                 RpcServer server = RpcServer.start(
                         loops,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

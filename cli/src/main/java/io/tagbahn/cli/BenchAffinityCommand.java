@@ -57,7 +57,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchAffinityCommand(Environment environment) {
         this.environment = environment;
@@ -81,7 +81,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
         Path data = NodeSettings.fresh();
         List<AffinityRow> rows;
         try {
-            Progress progress = new Progress(environment);
+            ProgressLine progress = new ProgressLine(environment);
             rows = AffinityBench.run(plan, new ProcessClusters(data, environment), progress::at);
         } finally {
             Folders.remove(data);
@@ -112,6 +112,6 @@ final class BenchAffinityCommand implements Callable<Integer> {
             document.addProperty("errors", row.errors());
             array.add(document);
         }
-        return KeptFigures.document(array);
+        return ResultFiles.document(array);
     }
 }

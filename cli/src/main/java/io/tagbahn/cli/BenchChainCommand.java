@@ -53,7 +53,7 @@ final class BenchChainCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchChainCommand(Environment environment) {
         this.environment = environment;
@@ -72,7 +72,7 @@ final class BenchChainCommand implements Callable<Integer> {
         Path data = NodeSettings.fresh();
         List<ChainRow> rows;
         try {
-            Progress progress = new Progress(environment);
+            ProgressLine progress = new ProgressLine(environment);
             rows = ChainBench.run(plan, new ProcessClusters(data, environment), progress::at);
         } finally {
             Folders.remove(data);
@@ -96,6 +96,6 @@ final class BenchChainCommand implements Callable<Integer> {
             document.addProperty("maxMillis", Figure.rounded(row.millis(100)));
             array.add(document);
         }
-        return KeptFigures.document(array);
+        return ResultFiles.document(array);
     }
 }

@@ -218,7 +218,7 @@ final class BenchChaosCommand implements Callable<Integer> {
             rows.add(row);
         }
         JsonObject document = new JsonObject();
-        document.add("machine", MachineForm.here());
+        document.add("machine", MachineInfo.here());
         document.add("rows", rows);
         return document;
     }

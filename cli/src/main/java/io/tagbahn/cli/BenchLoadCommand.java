@@ -136,7 +136,7 @@ final class BenchLoadCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchLoadCommand(Environment environment) {
         this.environment = environment;
@@ -218,7 +218,7 @@ final class BenchLoadCommand implements Callable<Integer> {
     private static JsonObject document(List<LoadRow> rows) {
         JsonArray array = new JsonArray();
         rows.forEach(row -> array.add(row(row)));
-        return KeptFigures.document(array);
+        return ResultFiles.document(array);
     }
 
     private static JsonObject row(LoadRow row) {

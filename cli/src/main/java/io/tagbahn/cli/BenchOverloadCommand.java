@@ -93,7 +93,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     @Option(
             names = "--rounds",
@@ -145,7 +145,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     private static JsonObject document(OverloadResults results) {
         JsonArray rows = new JsonArray();
         results.rows().forEach(row -> rows.add(row(results, row)));
-        JsonObject document = KeptFigures.document(rows);
+        JsonObject document = ResultFiles.document(rows);
         document.addProperty("answerCpuMicros", Figure.rounded(results.answerMicros()));
         document.addProperty("refusalCpuMicros", Figure.rounded(results.refusalMicros()));
         document.addProperty("pinned", results.pinned());

@@ -54,7 +54,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchResilienceCommand(Environment environment) {
         this.environment = environment;
@@ -77,7 +77,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
         Path data = NodeSettings.fresh();
         List<ResilienceRow> rows;
         try {
-            Progress progress = new Progress(environment);
+            ProgressLine progress = new ProgressLine(environment);
             rows = ResilienceBench.run(plan, new ProcessClusters(data, environment), progress::at);
         } finally {
             Folders.remove(data);
@@ -101,6 +101,6 @@ final class BenchResilienceCommand implements Callable<Integer> {
             document.addProperty("restarts", row.restarts());
             array.add(document);
         }
-        return KeptFigures.document(array);
+        return ResultFiles.document(array);
     }
 }

@@ -92,7 +92,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchScaleCommand(Environment environment) {
         this.environment = environment;
@@ -106,7 +106,11 @@ final class BenchScaleCommand implements Callable<Integer> {
         ScaleResults results;
         try {
             results = ScaleBench.run(
-                    plan, data, InstantSource.system().millis(), environment.nanos(), new Progress(environment)::at);
+                    plan,
+                    data,
+                    InstantSource.system().millis(),
+                    environment.nanos(),
+                    new ProgressLine(environment)::at);
         } finally {
             Folders.remove(data);
         }
@@ -133,7 +137,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     private static JsonObject document(ScaleResults results) {
         JsonArray costs = new JsonArray();
         results.costs().forEach(row -> costs.add(cost(row)));
-        JsonObject document = KeptFigures.document(costs);
+        JsonObject document = ResultFiles.document(costs);
         JsonArray held = new JsonArray();
         results.held().forEach(row -> held.add(held(row)));
         document.add("held", held);

@@ -86,7 +86,7 @@ final class BenchThesisCommand implements Callable<Integer> {
     private TermOptions termOptions = new TermOptions();
 
     @Mixin
-    private KeptFigures figures = new KeptFigures();
+    private ResultFiles figures = new ResultFiles();
 
     BenchThesisCommand(Environment environment) {
         this.environment = environment;
@@ -99,7 +99,7 @@ final class BenchThesisCommand implements Callable<Integer> {
         Path data = NodeSettings.fresh();
         List<ThesisRow> rows;
         try (ReusedProcesses clusters = new ReusedProcesses(data)) {
-            Progress progress = new Progress(environment);
+            ProgressLine progress = new ProgressLine(environment);
             rows = ThesisBench.run(plan, clusters, environment.nanos(), progress::at);
         } finally {
             Folders.remove(data);
@@ -141,7 +141,7 @@ final class BenchThesisCommand implements Callable<Integer> {
     private static JsonObject document(List<ThesisRow> rows) {
         JsonArray array = new JsonArray();
         rows.forEach(row -> array.add(row(row, rows)));
-        return KeptFigures.document(array);
+        return ResultFiles.document(array);
     }
 
     private static JsonObject row(ThesisRow row, List<ThesisRow> all) {

@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param entries the tags of each instance, in the order of the thesis
  * @param question as people write it
  */
-record CaseStudy(Terms terms, Map<Instance, List<Tag>> entries, String question) {
+record CaseStudy(TermExpander terms, Map<Instance, List<Tag>> entries, String question) {
 
     private static final String NAMESPACE = "http://example.org/obras#";
     private static final String FOLDER = "/io/tagbahn/casestudy/";
@@ -35,7 +35,7 @@ record CaseStudy(Terms terms, Map<Instance, List<Tag>> entries, String question)
     private static final int PORT = 8080;
 
     static CaseStudy load() {
-        Terms terms = new Terms(Map.of("", NAMESPACE), Optional.empty());
+        TermExpander terms = new TermExpander(Map.of("", NAMESPACE), Optional.empty());
         Map<Instance, List<Tag>> entries = new LinkedHashMap<>();
         for (String[] row : rows("registrations.tsv")) {
             Instance instance = Instance.of(new ServiceName("service-" + row[0]), HostPort.parse(row[4] + ":" + PORT));

@@ -119,7 +119,7 @@ final class DemoCommand implements Callable<Integer> {
         Terms terms = study.terms();
         narrate("", "Which services offer horror works? Query: " + study.question(), "");
         MatchQuery query = MatchQuery.of(study.pattern()).explained();
-        Discovery found = Inferred.of(client, query, Optional.empty());
+        DiscoveryReport found = SemanticReport.of(client, query, Optional.empty());
         if (json.isWanted()) {
             environment.out().json(found.json());
         } else {

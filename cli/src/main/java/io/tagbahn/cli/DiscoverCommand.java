@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import io.tagbahn.cli.Discovery.Found;
+import io.tagbahn.cli.DiscoveryReport.Found;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.ServicePeers;
@@ -156,7 +156,7 @@ final class DiscoverCommand implements Callable<Integer> {
         if (inference == Inference.REGISTRY && reasoner.isGiven()) {
             throw new UsageError("--reasoner runs in the client: remove --infer registry, or use --infer client");
         }
-        Terms terms = termOptions.terms();
+        TermExpander terms = termOptions.terms();
         List<MatchQuery> queries = queries(terms);
         if (tags.isEmpty() && name == null && queries.isEmpty()) {
             throw new UsageError("no query: give --tag, --name, --concept or --statement");
@@ -209,7 +209,7 @@ final class DiscoverCommand implements Callable<Integer> {
         return found;
     }
 
-    private List<MatchQuery> queries(Terms terms) {
+    private List<MatchQuery> queries(TermExpander terms) {
         List<MatchQuery> queries = new ArrayList<>();
         if (concept != null) {
             queries.add(query("--concept", terms.concept(concept)));
@@ -231,21 +231,21 @@ final class DiscoverCommand implements Callable<Integer> {
         }
     }
 
-    private Discovery byName(RegistryClient client) {
+    private DiscoveryReport byName(RegistryClient client) {
         if (name == null) {
-            return Discovery.NOTHING;
+            return DiscoveryReport.NOTHING;
         }
         try {
             ServicePeers peers = client.discover(name);
-            return new Discovery(List.of(Found.exactly(name, peers.instances())), peers.degraded(), List.of());
+            return new DiscoveryReport(List.of(Found.exactly(name, peers.instances())), peers.degraded(), List.of());
         } catch (NoPeersAvailable e) {
-            return Discovery.NOTHING;
+            return DiscoveryReport.NOTHING;
         }
     }
 
-    private Discovery byTags(RegistryClient client, Terms terms) {
+    private DiscoveryReport byTags(RegistryClient client, TermExpander terms) {
         if (tags.isEmpty()) {
-            return Discovery.NOTHING;
+            return DiscoveryReport.NOTHING;
         }
         List<String> spellings = tags.stream()
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
@@ -257,20 +257,20 @@ final class DiscoverCommand implements Callable<Integer> {
                     .filter(peers.instances()::containsKey)
                     .map(tag -> Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
                     .toList();
-            return new Discovery(found, peers.degraded(), List.of());
+            return new DiscoveryReport(found, peers.degraded(), List.of());
         } catch (NoPeersAvailable e) {
-            return Discovery.NOTHING;
+            return DiscoveryReport.NOTHING;
         }
     }
 
-    private static Discovery ordered(Discovery found, RegistryClient client, Optional<Locality> here) {
+    private static DiscoveryReport ordered(DiscoveryReport found, RegistryClient client, Optional<Locality> here) {
         List<Found> matches = found.matches().stream()
                 .map(each -> new Found(
                         each.match(),
                         here.map(place -> client.near(place).order(each.instances()))
                                 .orElseGet(() -> byId(each.instances()))))
                 .toList();
-        return new Discovery(matches, found.degraded(), found.diagnostics());
+        return new DiscoveryReport(matches, found.degraded(), found.diagnostics());
     }
 
     private static List<Instance> byId(List<Instance> instances) {

@@ -38,7 +38,7 @@ final class MembersCommand implements Callable<Integer> {
         }
         if (json.isWanted()) {
             JsonArray document = new JsonArray();
-            members.forEach(member -> document.add(JsonForm.of(member)));
+            members.forEach(member -> document.add(JsonOutput.of(member)));
             environment.out().json(document);
         } else {
             List<List<String>> rows = new ArrayList<>();

@@ -34,7 +34,7 @@ final class NodeCommand implements Callable<Integer> {
         }
         Output out = environment.out();
         if (json.isWanted()) {
-            out.json(JsonForm.of(status));
+            out.json(JsonOutput.of(status));
         } else {
             out.line("id         " + status.id());
             out.line("version    " + status.version());

@@ -111,9 +111,9 @@ final class OntologyCommand implements Callable<Integer> {
 
         @Override
         int run(RegistryOntologies ontologies) {
-            byte[] document = Ontologies.bytes(file);
-            Iri under = Optional.ofNullable(iri).map(Part::iri).orElseGet(() -> Ontologies.nameOf(file, document));
-            OntologyFile put = new OntologyFile(under, Ontologies.format(file), document);
+            byte[] document = OntologyLoader.bytes(file);
+            Iri under = Optional.ofNullable(iri).map(Part::iri).orElseGet(() -> OntologyLoader.nameOf(file, document));
+            OntologyFile put = new OntologyFile(under, OntologyLoader.format(file), document);
             OntologyReceipt receipt = dryRun ? ontologies.dryRun(put) : ontologies.put(put);
             if (wantsJson()) {
                 environment().out().json(json(receipt));
@@ -259,7 +259,7 @@ final class OntologyCommand implements Callable<Integer> {
     static JsonObject json(OntologyReceipt receipt) {
         JsonObject json = new JsonObject();
         json.add("info", json(receipt.info()));
-        json.add("warnings", JsonForm.strings(receipt.warnings()));
+        json.add("warnings", JsonOutput.strings(receipt.warnings()));
         json.add(
                 "effect",
                 receipt.effect().<JsonElement>map(OntologyCommand::json).orElse(JsonNull.INSTANCE));
@@ -270,7 +270,7 @@ final class OntologyCommand implements Callable<Integer> {
         JsonObject json = new JsonObject();
         json.addProperty("tagsGaining", effect.tagsGaining());
         json.addProperty("tagsLosing", effect.tagsLosing());
-        json.add("examples", JsonForm.strings(effect.examples()));
+        json.add("examples", JsonOutput.strings(effect.examples()));
         return json;
     }
 }

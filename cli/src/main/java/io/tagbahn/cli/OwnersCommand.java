@@ -41,7 +41,7 @@ final class OwnersCommand implements Callable<Integer> {
             owners = client.owners(spelt);
         }
         if (json.isWanted()) {
-            environment.out().json(JsonForm.strings(owners));
+            environment.out().json(JsonOutput.strings(owners));
         } else {
             owners.forEach(environment.out()::line);
         }

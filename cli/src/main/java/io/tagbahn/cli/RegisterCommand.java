@@ -169,7 +169,7 @@ final class RegisterCommand implements Callable<Integer> {
     }
 
     private List<Tag> allTags() {
-        Terms terms = termOptions.terms();
+        TermExpander terms = termOptions.terms();
         Set<Tag> all = new LinkedHashSet<>();
         tags.forEach(text -> all.add(TagArgument.parse(text, terms)));
         if (tagsFile != null) {
@@ -256,7 +256,7 @@ final class RegisterCommand implements Callable<Integer> {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
         warnings.forEach(warning -> environment.say("warning: " + warning.tag() + ": " + warning.message()));
         if (json.isWanted()) {
-            environment.out().json(JsonForm.of(grant, count, millis));
+            environment.out().json(JsonOutput.of(grant, count, millis));
         } else {
             environment
                     .out()

@@ -10,7 +10,7 @@ final class TagArgument {
     private TagArgument() {}
 
     /** @throws InvalidArgument showing the text */
-    static Tag parse(String text, Terms terms) {
+    static Tag parse(String text, TermExpander terms) {
         try {
             return Tag.parse(terms.tag(text));
         } catch (InvalidArgument e) {

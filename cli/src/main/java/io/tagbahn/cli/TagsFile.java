@@ -40,7 +40,7 @@ final class TagsFile {
      * @return the tags in the order of the file, each once
      * @throws InvalidArgument naming the file and the line
      */
-    static List<Tag> read(String option, String name, InputStream standardInput, Terms terms) {
+    static List<Tag> read(String option, String name, InputStream standardInput, TermExpander terms) {
         boolean standard = name.equals(STANDARD_INPUT);
         String shown = standard ? "standard input" : name;
         try (InputStream file = standard ? standardInput : Files.newInputStream(Path.of(name))) {
@@ -52,7 +52,7 @@ final class TagsFile {
         }
     }
 
-    private static List<Tag> readAll(String shown, InputStream in, Terms terms) throws IOException {
+    private static List<Tag> readAll(String shown, InputStream in, TermExpander terms) throws IOException {
         Set<Tag> tags = new LinkedHashSet<>();
         ByteArrayOutputStream line = new ByteArrayOutputStream(256);
         int number = 0;
@@ -76,7 +76,7 @@ final class TagsFile {
         return new ArrayList<>(tags);
     }
 
-    private static Tag tag(String text, Terms terms, String place) {
+    private static Tag tag(String text, TermExpander terms, String place) {
         try {
             return Tag.parse(terms.tag(text));
         } catch (InvalidArgument e) {

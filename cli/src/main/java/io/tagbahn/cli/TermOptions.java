@@ -27,7 +27,7 @@ final class TermOptions {
     @Option(names = "--base", paramLabel = "IRI", description = "Writes out relative IRIs in brackets, as in <NAME>.")
     private @Nullable String base;
 
-    Terms terms() {
+    TermExpander terms() {
         Map<String, String> declared = new HashMap<>();
         for (String declaration : prefixes) {
             int equals = declaration.indexOf('=');
@@ -45,7 +45,7 @@ final class TermOptions {
             }
             declared.put(prefix, absolute("--prefix", iri));
         }
-        return new Terms(declared, Optional.ofNullable(base).map(iri -> absolute("--base", unbracketed(iri))));
+        return new TermExpander(declared, Optional.ofNullable(base).map(iri -> absolute("--base", unbracketed(iri))));
     }
 
     private static String unbracketed(String iri) {

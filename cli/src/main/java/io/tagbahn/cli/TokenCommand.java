@@ -65,13 +65,13 @@ final class TokenCommand implements Callable<Integer> {
         json.addProperty("id", info.id());
         json.add(
                 "scopes",
-                JsonForm.strings(info.scopes().stream().map(Scope::toString).toList()));
-        json.add("names", JsonForm.strings(info.limits().names()));
-        json.add("namePrefixes", JsonForm.strings(info.limits().namePrefixes()));
-        json.add("tagPrefixes", JsonForm.strings(info.limits().tagPrefixes()));
+                JsonOutput.strings(info.scopes().stream().map(Scope::toString).toList()));
+        json.add("names", JsonOutput.strings(info.limits().names()));
+        json.add("namePrefixes", JsonOutput.strings(info.limits().namePrefixes()));
+        json.add("tagPrefixes", JsonOutput.strings(info.limits().tagPrefixes()));
         json.add(
                 "concepts",
-                JsonForm.strings(
+                JsonOutput.strings(
                         info.limits().concepts().stream().map(Iri::value).toList()));
         json.addProperty("created", info.created().toString());
         json.addProperty("createdBy", info.createdBy());
@@ -105,7 +105,7 @@ final class TokenCommand implements Callable<Integer> {
                 if (out == null) {
                     document.addProperty("token", made.token());
                 }
-                document.add("warnings", JsonForm.strings(made.warnings()));
+                document.add("warnings", JsonOutput.strings(made.warnings()));
                 environment.out().json(document);
                 return;
             }
@@ -395,7 +395,7 @@ final class TokenCommand implements Callable<Integer> {
                 JsonObject document = new JsonObject();
                 document.addProperty("id", revoked);
                 document.addProperty("revoked", true);
-                document.add("notTold", JsonForm.strings(missing));
+                document.add("notTold", JsonOutput.strings(missing));
                 environment.out().json(document);
             } else {
                 environment.out().line(revoked + ", revoked");

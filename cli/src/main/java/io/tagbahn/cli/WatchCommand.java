@@ -2,7 +2,7 @@
 package io.tagbahn.cli;
 
 import com.google.gson.JsonObject;
-import io.tagbahn.cli.Discovery.Found;
+import io.tagbahn.cli.DiscoveryReport.Found;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
@@ -72,7 +72,7 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     /** Something to print, or why there is nothing at the moment. */
-    private record Event(String target, Optional<Discovery> found, Optional<RegistryException> error) {}
+    private record Event(String target, Optional<DiscoveryReport> found, Optional<RegistryException> error) {}
 
     @Override
     public Integer call() {
@@ -80,7 +80,7 @@ final class WatchCommand implements Callable<Integer> {
         if (left < 1) {
             throw new InvalidArgument("--changes", left + " is not within 1.." + Long.MAX_VALUE);
         }
-        Terms terms = termOptions.terms();
+        TermExpander terms = termOptions.terms();
         List<String> spelt = tags.stream()
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
                 .distinct()
@@ -103,7 +103,7 @@ final class WatchCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    private List<MatchQuery> queries(Terms terms) {
+    private List<MatchQuery> queries(TermExpander terms) {
         List<MatchQuery> queries = new ArrayList<>();
         if (concept != null) {
             queries.add(query("--concept", terms.concept(concept)));
@@ -129,8 +129,8 @@ final class WatchCommand implements Callable<Integer> {
         if (!spelt.isEmpty()) {
             watches.add(client.watch(spelt, new Queued<TagPeers>("tags", events) {
                 @Override
-                Discovery found(TagPeers peers) {
-                    return new Discovery(
+                DiscoveryReport found(TagPeers peers) {
+                    return new DiscoveryReport(
                             spelt.stream()
                                     .filter(peers.instances()::containsKey)
                                     .map(tag ->
@@ -147,8 +147,8 @@ final class WatchCommand implements Callable<Integer> {
                     Optional.empty(),
                     new Queued<SemanticAnswer>(query.pattern().spelling(), events) {
                         @Override
-                        Discovery found(SemanticAnswer answer) {
-                            return Inferred.of(answer, query);
+                        DiscoveryReport found(SemanticAnswer answer) {
+                            return SemanticReport.of(answer, query);
                         }
                     }));
         }
@@ -165,7 +165,7 @@ final class WatchCommand implements Callable<Integer> {
             this.events = events;
         }
 
-        abstract Discovery found(A answer);
+        abstract DiscoveryReport found(A answer);
 
         @Override
         public void changed(A answer) {
@@ -186,7 +186,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    private void print(BlockingQueue<Event> events, Terms terms, long most) {
+    private void print(BlockingQueue<Event> events, TermExpander terms, long most) {
         long left = most;
         while (left > 0 && !environment.stop().isRaised()) {
             Optional<Event> event = next(events);
@@ -201,7 +201,7 @@ final class WatchCommand implements Callable<Integer> {
                 environment.say(Failure.of(error).message());
                 continue;
             }
-            Discovery found = event.get().found().orElse(Discovery.NOTHING);
+            DiscoveryReport found = event.get().found().orElse(DiscoveryReport.NOTHING);
             if (json.isWanted()) {
                 JsonObject document = new JsonObject();
                 document.addProperty("target", event.get().target());

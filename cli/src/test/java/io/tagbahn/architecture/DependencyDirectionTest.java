@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 
 /** Dependencies point one way: model, cores, cluster, service, edges, node. */
 @AnalyzeClasses(packages = "io.tagbahn", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -265,7 +265,7 @@ final class DependencyDirectionTest {
             .resideOutsideOfPackage(PEER_EDGE)
             .should()
             .dependOnClassesThat(resideInAnyPackage(STORE, RING, SWIM, REPLICATION, CLUSTER, NODE)
-                    .and(not(type(Peer.class)))
+                    .and(not(type(InstanceView.class)))
                     .as("lie behind the service"));
 
     // A call from another node reaches what this one holds, and has no way to a third.

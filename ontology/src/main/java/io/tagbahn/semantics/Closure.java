@@ -47,7 +47,7 @@ public final class Closure {
     private final Hierarchy predicates;
     private final boolean hasSwaps;
     private final BitSet namedSwapped;
-    private final Spellings spellings;
+    private final TermSuggester spellings;
     private final Map<String, Set<String>> domains = new HashMap<>();
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
@@ -92,7 +92,7 @@ public final class Closure {
         this.predicates = new Hierarchy(
                 hasSwaps ? edges.broaderOfPredicates() : edges.broader(), edges.noTypes(hasSwaps ? 2 : 1));
         this.namedSwapped = hasSwaps ? namedSwapped() : new BitSet();
-        this.spellings = new Spellings(mentioned);
+        this.spellings = new TermSuggester(mentioned);
     }
 
     /** The known term that was probably meant by an unknown one. */
@@ -229,7 +229,7 @@ public final class Closure {
             if (statement.object() instanceof Iri object) {
                 warnIfUnknown(tag, object, found);
             }
-            found.addAll(Contradictions.of(this, statement));
+            found.addAll(DomainRangeCheck.of(this, statement));
         }
         return found;
     }
@@ -253,7 +253,7 @@ public final class Closure {
 
     /** What is odd about one of the documents in the light of all; for people. */
     public List<String> oddities(Ontology ontology) {
-        return Oddities.of(this, ontology);
+        return OntologyLint.of(this, ontology);
     }
 
     /** Whether a document says something of the term itself, or it is a reserved one. */
@@ -270,7 +270,7 @@ public final class Closure {
     Set<String> namesUnder(int node) {
         Set<String> found = new TreeSet<>();
         int of = terms.classOf(node);
-        Reach below = terms.narrower(of);
+        ReachableClasses below = terms.narrower(of);
         for (int i = 0; i < names.size(); i++) {
             int c = terms.classOf(i);
             if ((c == of || below.distance(c) >= 0) && !Axiom.isBlank(names.get(i))) {

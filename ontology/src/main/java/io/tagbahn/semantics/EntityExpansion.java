@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * An XML text with the references to its own entities written out and its DOCTYPE left blank, line for line.
  *
- * <p>Made only of text that a parser has read within the limits of {@link XmlScan}: what the entities come to is
+ * <p>Made only of text that a parser has read within the limits of {@link XmlPrecheck}: what the entities come to is
  * bounded, they contain no markup and do not contain themselves.
  */
 final class EntityExpansion {

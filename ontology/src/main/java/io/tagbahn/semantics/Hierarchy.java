@@ -35,8 +35,8 @@ final class Hierarchy {
     private final IntGraph narrowerClasses;
     private final IntGraph instanceClasses;
 
-    private final AtomicReferenceArray<@Nullable Reach> broaderReaches;
-    private final AtomicReferenceArray<@Nullable Reach> narrowerReaches;
+    private final AtomicReferenceArray<@Nullable ReachableClasses> broaderReaches;
+    private final AtomicReferenceArray<@Nullable ReachableClasses> narrowerReaches;
     private final AtomicInteger remembered = new AtomicInteger();
 
     /**
@@ -46,7 +46,7 @@ final class Hierarchy {
     Hierarchy(IntGraph broader, IntGraph types) {
         this.broader = broader;
         this.types = types;
-        this.classOf = Components.of(broader);
+        this.classOf = StronglyConnectedComponents.of(broader);
         int highest = -1;
         for (int c : classOf) {
             highest = Math.max(highest, c);
@@ -68,22 +68,22 @@ final class Hierarchy {
     }
 
     /** The classes above a class. */
-    Reach broader(int of) {
-        Reach known = broaderReaches.get(of);
+    ReachableClasses broader(int of) {
+        ReachableClasses known = broaderReaches.get(of);
         if (known != null) {
             return known;
         }
-        Reach.Builder found = spread(of, broaderClasses);
+        ReachableClasses.Builder found = spread(of, broaderClasses);
         return remember(broaderReaches, of, found.withoutFirst());
     }
 
     /** The classes below a class, and those of its instances and theirs. */
-    Reach narrower(int of) {
-        Reach known = narrowerReaches.get(of);
+    ReachableClasses narrower(int of) {
+        ReachableClasses known = narrowerReaches.get(of);
         if (known != null) {
             return known;
         }
-        Reach.Builder found = spread(of, narrowerClasses);
+        ReachableClasses.Builder found = spread(of, narrowerClasses);
         int below = found.size();
         for (int i = 0; i < below; i++) {
             int c = found.classAt(i);
@@ -210,8 +210,8 @@ final class Hierarchy {
         }
     }
 
-    private Reach.Builder spread(int start, IntGraph graph) {
-        Reach.Builder found = new Reach.Builder();
+    private ReachableClasses.Builder spread(int start, IntGraph graph) {
+        ReachableClasses.Builder found = new ReachableClasses.Builder();
         found.add(start, 0);
         for (int i = 0; i < found.size(); i++) {
             int c = found.classAt(i);
@@ -223,7 +223,8 @@ final class Hierarchy {
         return found;
     }
 
-    private Reach remember(AtomicReferenceArray<@Nullable Reach> reaches, int of, Reach reach) {
+    private ReachableClasses remember(
+            AtomicReferenceArray<@Nullable ReachableClasses> reaches, int of, ReachableClasses reach) {
         if (remembered.get() + reach.size() <= REMEMBERED_MAX && reaches.compareAndSet(of, null, reach)) {
             remembered.addAndGet(reach.size());
         }

@@ -114,13 +114,13 @@ public final class OntologyParser {
     /** The document's characters, after a look for what Jena's parsers would take, fetch or die of. */
     private String harmlessText(RdfFormat format, byte[] document) {
         if (format == RdfFormat.RDF_XML) {
-            return XmlScan.check(document, limits.nestingMax());
+            return XmlPrecheck.check(document, limits.nestingMax());
         }
         String text = DocumentText.decode(document, StandardCharsets.UTF_8);
         if (format == RdfFormat.JSON_LD) {
-            JsonScan.check(text, limits.nestingMax());
+            JsonPrecheck.check(text, limits.nestingMax());
         } else {
-            TurtleScan.check(text, limits.nestingMax());
+            TurtlePrecheck.check(text, limits.nestingMax());
         }
         return text;
     }

@@ -54,7 +54,7 @@ final class Score {
     }
 
     /** The score of tag 0 with one position. */
-    static long one(Side side, int advertised, MatchMode mode, boolean otherWay) {
+    static long one(PositionFilter side, int advertised, MatchMode mode, boolean otherWay) {
         if (side.isExact(advertised)) {
             return of(Degree.EXACT, 0, 0, otherWay);
         }
@@ -67,7 +67,7 @@ final class Score {
     }
 
     /** The score of a statement over its three positions. */
-    static long three(Side[] sides, int[] advertised, MatchMode mode, int tag, boolean otherWay) {
+    static long three(PositionFilter[] sides, int[] advertised, MatchMode mode, int tag, boolean otherWay) {
         boolean exact = true;
         boolean narrower = true;
         boolean broader = true;

@@ -35,11 +35,11 @@ final class Segment {
         private final int[] predicate;
         private final int[] object;
         private final BitSet literals;
-        private final OwnTerms ownTerms;
+        private final UnknownTermIds ownTerms;
 
         Columns(String[] tags) {
             int size = tags.length;
-            ownTerms = new OwnTerms(tags);
+            ownTerms = new UnknownTermIds(tags);
             concept = new int[size];
             subject = new int[size];
             predicate = new int[size];
@@ -108,7 +108,7 @@ final class Segment {
     long[] match(MatchQuery query) {
         Scores scores = new Scores();
         if (query.pattern() instanceof TagPattern.Concept concept) {
-            Side side = side(concept.concept(), query.mode());
+            PositionFilter side = side(concept.concept(), query.mode());
             scan(side, concepts, query.mode(), false, scores);
             if (query.subjects()) {
                 scan(side, subjects, query.mode(), true, scores);
@@ -119,7 +119,7 @@ final class Segment {
         return scores.bestFirst();
     }
 
-    private void scan(Side side, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
+    private void scan(PositionFilter side, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
         for (int slot : side.slots(postings)) {
             // All tags of a slot have one class, and so one degree and distance.
             long score = Score.one(side, postings.classAt(slot), mode, otherWay);
@@ -136,20 +136,20 @@ final class Segment {
     }
 
     private void matchShape(TagPattern.Shape shape, MatchMode mode, Scores scores) {
-        Side subject = shape.subject().map(iri -> side(iri, mode)).orElse(Side.ANYTHING);
-        Side object = shape.object().map(term -> side(term, mode)).orElse(Side.ANYTHING);
-        Side forward =
-                shape.predicate().map(iri -> predicateSide(iri, mode, false)).orElse(Side.ANYTHING);
-        statements(new Side[] {subject, forward, object}, mode, false, scores);
+        PositionFilter subject = shape.subject().map(iri -> side(iri, mode)).orElse(PositionFilter.ANYTHING);
+        PositionFilter object = shape.object().map(term -> side(term, mode)).orElse(PositionFilter.ANYTHING);
+        PositionFilter forward =
+                shape.predicate().map(iri -> predicateSide(iri, mode, false)).orElse(PositionFilter.ANYTHING);
+        statements(new PositionFilter[] {subject, forward, object}, mode, false, scores);
         if (closure.hasSwaps()) {
-            Side swapped =
-                    shape.predicate().map(iri -> predicateSide(iri, mode, true)).orElse(Side.ANYTHING);
-            statements(new Side[] {object, swapped, subject}, mode, true, scores);
+            PositionFilter swapped =
+                    shape.predicate().map(iri -> predicateSide(iri, mode, true)).orElse(PositionFilter.ANYTHING);
+            statements(new PositionFilter[] {object, swapped, subject}, mode, true, scores);
         }
     }
 
     /** Walks the shortest of the posting lists and looks at the other two positions of each statement in it. */
-    private void statements(Side[] sides, MatchMode mode, boolean swapped, Scores scores) {
+    private void statements(PositionFilter[] sides, MatchMode mode, boolean swapped, Scores scores) {
         Postings[] postings = {subjects, predicates, objects};
         int[] slots = {};
         Postings walked = subjects;
@@ -185,40 +185,45 @@ final class Segment {
     }
 
     /** A literal cannot be a subject; and where the predicate is open, one must exist that says the same swapped. */
-    private boolean maySwap(int tag, Side predicate) {
+    private boolean maySwap(int tag, PositionFilter predicate) {
         return !columns.literals.get(tag)
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));
     }
 
-    private Side side(Term term, MatchMode mode) {
+    private PositionFilter side(Term term, MatchMode mode) {
         int node = term instanceof Iri iri ? closure.node(iri) : NO_CLASS;
         if (node < 0) {
             return ownSide(term, closure.terms());
         }
         Hierarchy terms = closure.terms();
         int exact = terms.classOf(node);
-        return new Side(
+        return new PositionFilter(
                 exact,
-                mode == MatchMode.COVER ? Reach.NOTHING : terms.narrower(exact),
-                mode == MatchMode.SPECIALISE ? Reach.NOTHING : terms.broader(exact));
+                mode == MatchMode.COVER ? ReachableClasses.NOTHING : terms.narrower(exact),
+                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : terms.broader(exact));
     }
 
-    private Side predicateSide(Iri term, MatchMode mode, boolean swapped) {
+    private PositionFilter predicateSide(Iri term, MatchMode mode, boolean swapped) {
         int node = closure.node(term);
         if (node < 0) {
-            return swapped ? new Side(NO_CLASS, Reach.NOTHING, Reach.NOTHING) : ownSide(term, closure.predicates());
+            return swapped
+                    ? new PositionFilter(NO_CLASS, ReachableClasses.NOTHING, ReachableClasses.NOTHING)
+                    : ownSide(term, closure.predicates());
         }
         Hierarchy predicateOrder = closure.predicates();
         int exact = predicateOrder.classOf(closure.predicateNode(node, swapped));
-        return new Side(
+        return new PositionFilter(
                 exact,
-                mode == MatchMode.COVER ? Reach.NOTHING : predicateOrder.narrower(exact),
-                mode == MatchMode.SPECIALISE ? Reach.NOTHING : predicateOrder.broader(exact));
+                mode == MatchMode.COVER ? ReachableClasses.NOTHING : predicateOrder.narrower(exact),
+                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : predicateOrder.broader(exact));
     }
 
-    private Side ownSide(Term term, Hierarchy hierarchy) {
+    private PositionFilter ownSide(Term term, Hierarchy hierarchy) {
         int own = columns.ownTerms.find(term instanceof Iri iri ? iri.value() : term.ntriples());
-        return new Side(own == OwnTerms.ABSENT ? NO_CLASS : hierarchy.classes() + own, Reach.NOTHING, Reach.NOTHING);
+        return new PositionFilter(
+                own == UnknownTermIds.ABSENT ? NO_CLASS : hierarchy.classes() + own,
+                ReachableClasses.NOTHING,
+                ReachableClasses.NOTHING);
     }
 
     /** A canonical spelling needs no parser: it is a bare IRI or {@code <s> <p> o}, and no IRI holds a bracket. */

@@ -190,7 +190,7 @@ class OntologyParserTest {
     @Test
     void nestingUpToTheCeilingFitsASmallStack() throws InterruptedException {
         int levels = OntologyLimits.NESTING_CEILING;
-        int nodes = XmlScan.NESTING_MAX / 2 - 1;
+        int nodes = XmlPrecheck.NESTING_MAX / 2 - 1;
         OntologyParser parser = new OntologyParser(new OntologyLimits(1 << 20, 100_000, levels));
         int[] triples = new int[3];
         Thread thread = new Thread(

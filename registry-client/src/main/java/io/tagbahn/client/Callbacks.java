@@ -64,8 +64,8 @@ final class Callbacks implements Executor {
     }
 
     /** A listener's task of which one at most waits; it is not dropped where too many tasks wait. */
-    Coalesced coalesced(Timer timer, Runnable listener) {
-        return new Coalesced(executor, timer, () -> guarded(listener));
+    CoalescingTask coalesced(Timer timer, Runnable listener) {
+        return new CoalescingTask(executor, timer, () -> guarded(listener));
     }
 
     private static void guarded(Runnable listener) {

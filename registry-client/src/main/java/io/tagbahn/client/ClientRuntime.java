@@ -4,10 +4,10 @@ package io.tagbahn.client;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcClientConfig.WhileDisconnected;
-import io.tagbahn.rpc.RpcLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,13 +46,13 @@ final class ClientRuntime implements AutoCloseable {
     private final TimerThread timer;
     private final Callbacks callbacks;
     private final ThreadPoolExecutor inference;
-    private final RpcLoops loops;
-    private final CallTally tally = new CallTally();
+    private final EventLoops loops;
+    private final ClientCounters tally = new ClientCounters();
     private final NodePicker nodes;
-    private final CallGuard guard;
+    private final RegistryCalls guard;
     private final LeaseKeeper keeper;
-    private final KeptAnswers kept;
-    private final Optional<KeptSaver> saver;
+    private final DiscoveryCache kept;
+    private final Optional<DiscoveryCacheWriter> saver;
     private boolean closed;
     private volatile boolean ended;
     private final AtomicBoolean hooked = new AtomicBoolean();
@@ -68,22 +68,22 @@ final class ClientRuntime implements AutoCloseable {
         this.timer = new TimerThread(NAME + "-timer");
         this.callbacks = Callbacks.onThread(NAME + "-callbacks");
         this.inference = inferenceThread();
-        this.loops = RpcLoops.start(NAME + "-io", 1, nanos);
+        this.loops = EventLoops.start(NAME + "-io", 1, nanos);
         Map<HostPort, Integer> given = new LinkedHashMap<>();
         config.registries()
                 .forEach(address -> given.put(address, config.nodes().here().distanceTo(Locality.UNKNOWN)));
         this.nodes = new NodePicker(
                 given, this::node, config.call().avoidFailedFor(), config.call().avoidFailedMax(), nanos, random);
-        this.guard = new CallGuard(nodes, config.call(), config::context, timer, nanos, random, tally);
+        this.guard = new RegistryCalls(nodes, config.call(), config::context, timer, nanos, random, tally);
         this.keeper = new LeaseKeeper(guard, config, timer, callbacks, clock, nanos, random);
-        this.kept = new KeptAnswers(loops(), config.kept(), tally);
+        this.kept = new DiscoveryCache(loops(), config.kept(), tally);
         this.saver = config.kept()
                 .file()
-                .map(path ->
-                        new KeptSaver(kept, new KeptFile(path, KEPT_FILE_BYTES_MAX, clock), timer, NAME + "-kept"));
-        saver.ifPresent(KeptSaver::start);
+                .map(path -> new DiscoveryCacheWriter(
+                        kept, new DiscoveryCacheFile(path, KEPT_FILE_BYTES_MAX, clock), timer, NAME + "-kept"));
+        saver.ifPresent(DiscoveryCacheWriter::start);
         if (config.nodes().following()) {
-            new NodeFollower(loops(), nodes, config, this::node, () -> tally.calls.sum() > 0).start();
+            new NodeListRefresher(loops(), nodes, config, this::node, () -> tally.calls.sum() > 0).start();
         }
     }
 
@@ -159,11 +159,11 @@ final class ClientRuntime implements AutoCloseable {
         return tally.counters(nodes);
     }
 
-    CallGuard guard() {
+    RegistryCalls guard() {
         return guard;
     }
 
-    KeptAnswers kept() {
+    DiscoveryCache kept() {
         return kept;
     }
 
@@ -176,8 +176,8 @@ final class ClientRuntime implements AutoCloseable {
     }
 
     /** For calls that are made one after the other until the client is closed. */
-    Loops loops() {
-        return new Loops(guard, timer, nanos, random, this::isClosed);
+    PollingContext loops() {
+        return new PollingContext(guard, timer, nanos, random, this::isClosed);
     }
 
     boolean isClosed() {
@@ -251,7 +251,7 @@ final class ClientRuntime implements AutoCloseable {
         guard.close();
         nodes.closeAll();
         timer.close();
-        saver.ifPresent(KeptSaver::close);
+        saver.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
         callbacks.close();
         loops.close();

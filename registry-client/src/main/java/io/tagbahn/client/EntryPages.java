@@ -13,14 +13,14 @@ import java.util.concurrent.CompletableFuture;
 /** All entries of the registry, fetched page by page. */
 final class EntryPages {
 
-    private final CallGuard guard;
+    private final RegistryCalls guard;
     private final Optional<String> prefix;
     private final int entriesMax;
     private final QueryDeadline deadline;
     private final List<String> names = new ArrayList<>();
     private boolean degraded;
 
-    private EntryPages(CallGuard guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
+    private EntryPages(RegistryCalls guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
         this.guard = guard;
         this.prefix = prefix;
         this.entriesMax = entriesMax;
@@ -29,7 +29,7 @@ final class EntryPages {
 
     /** The entries as one page; the whole fails with the first call that fails. */
     static CompletableFuture<NamesPage> fetch(
-            CallGuard guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
+            RegistryCalls guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
         return new EntryPages(guard, prefix, entriesMax, deadline).from(Optional.empty());
     }
 

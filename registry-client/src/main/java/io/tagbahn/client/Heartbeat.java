@@ -32,7 +32,7 @@ final class Heartbeat {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
-    private final CallGuard guard;
+    private final RegistryCalls guard;
     private final RegistryClientConfig config;
     private final Timer timer;
     private final LongSupplier nanos;
@@ -47,7 +47,7 @@ final class Heartbeat {
     private boolean stopped;
 
     Heartbeat(
-            CallGuard guard,
+            RegistryCalls guard,
             RegistryClientConfig config,
             Timer timer,
             LongSupplier nanos,
@@ -79,7 +79,7 @@ final class Heartbeat {
         long now = nanos.getAsLong();
         List<LeaseRef> refs = new ArrayList<>();
         Duration interval = config.call().writeTimeout();
-        for (KeptLease lease : keeper.leases()) {
+        for (LeaseState lease : keeper.leases()) {
             if (lease.known) {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
@@ -151,7 +151,7 @@ final class Heartbeat {
             log.info("heartbeats succeed again");
         }
         Optional<Duration> interval = Optional.empty();
-        for (KeptLease lease : keeper.leases()) {
+        for (LeaseState lease : keeper.leases()) {
             if (lease.known) {
                 Duration own = interval(lease.grant.orElseThrow());
                 interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);

@@ -67,12 +67,12 @@ final class LeaseKeeper {
     private final LongSupplier nanos;
     private final RandomGenerator random;
     /** The registrations that have not ended; added by any thread, else touched by the timer's only. */
-    private final Map<InstanceId, KeptLease> leases = new ConcurrentHashMap<>();
+    private final Map<InstanceId, LeaseState> leases = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
     LeaseKeeper(
-            CallGuard guard,
+            RegistryCalls guard,
             RegistryClientConfig config,
             Timer timer,
             Callbacks callbacks,
@@ -96,7 +96,7 @@ final class LeaseKeeper {
      */
     Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
         Registration handle = new Registration(this, listener, new LeaseData(instance, tags, generations.next()));
-        KeptLease lease = handle.lease();
+        LeaseState lease = handle.lease();
         lease.await(lease.wanted.generation(), handle.firstAnswer());
         synchronized (leases) {
             if (closed) {
@@ -115,19 +115,19 @@ final class LeaseKeeper {
         return handle;
     }
 
-    CompletableFuture<LeaseGrant> update(KeptLease lease, Instance instance, List<Tag> tags) {
+    CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance, List<Tag> tags) {
         return update(lease, now -> new LeaseData(instance, tags, generations.next()));
     }
 
-    CompletableFuture<LeaseGrant> update(KeptLease lease, Instance instance) {
+    CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance) {
         return update(lease, now -> new LeaseData(instance, now.tags(), generations.next()));
     }
 
-    CompletableFuture<LeaseGrant> updateTags(KeptLease lease, List<Tag> tags) {
+    CompletableFuture<LeaseGrant> updateTags(LeaseState lease, List<Tag> tags) {
         return update(lease, now -> new LeaseData(now.instance(), tags, generations.next()));
     }
 
-    private CompletableFuture<LeaseGrant> update(KeptLease lease, Function<LeaseData, LeaseData> change) {
+    private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
         CompletableFuture<LeaseGrant> answer = new CompletableFuture<>();
         boolean posted = post(() -> {
             if (lease.state.isFinal()) {
@@ -137,7 +137,7 @@ final class LeaseKeeper {
             LeaseData wanted = change.apply(lease.wanted);
             if (!lease.await(wanted.generation(), answer)) {
                 answer.completeExceptionally(new Overloaded(
-                        KeptLease.UPDATES_WAITING_MAX + " updates of "
+                        LeaseState.UPDATES_WAITING_MAX + " updates of "
                                 + wanted.instance().id() + " wait already",
                         Signal.RETRY_AFTER,
                         Optional.of(RETRY_MIN)));
@@ -154,7 +154,7 @@ final class LeaseKeeper {
     }
 
     /** Ends a registration; of one that has ended already, done. */
-    CompletableFuture<Void> deregister(KeptLease lease, Duration timeout) {
+    CompletableFuture<Void> deregister(LeaseState lease, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean posted = post(() -> end(lease, timeout).whenComplete((nothing, error) -> {
             if (error == null) {
@@ -173,7 +173,7 @@ final class LeaseKeeper {
      * Ends a registration that was not granted in time. The instance may be kept anew at once; the registry is told in the
      * background, because the registration may have got through after all.
      */
-    void abandon(KeptLease lease) {
+    void abandon(LeaseState lease) {
         leases.remove(lease.handle.id(), lease);
         CompletionStage<Void> told = deregister(lease, closeTimeout());
         told.whenComplete((nothing, error) -> {
@@ -191,7 +191,7 @@ final class LeaseKeeper {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean posted = post(() -> {
             heartbeat.stop();
-            Queue<KeptLease> rest = new ArrayDeque<>(leases.values());
+            Queue<LeaseState> rest = new ArrayDeque<>(leases.values());
             long deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             int[] running = {0};
             endSome(rest, running, deadlineNanos, done);
@@ -202,9 +202,9 @@ final class LeaseKeeper {
         return done;
     }
 
-    private void endSome(Queue<KeptLease> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
+    private void endSome(Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
         while (!rest.isEmpty() && running[0] < DEREGISTERING_MAX) {
-            KeptLease lease = rest.remove();
+            LeaseState lease = rest.remove();
             running[0]++;
             Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
             end(lease, left)
@@ -224,7 +224,7 @@ final class LeaseKeeper {
         }
     }
 
-    private CompletionStage<Void> end(KeptLease lease, Duration timeout) {
+    private CompletionStage<Void> end(LeaseState lease, Duration timeout) {
         if (lease.state.isFinal()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -237,7 +237,7 @@ final class LeaseKeeper {
 
     // ------------------------------------------------------------ registering
 
-    private void send(KeptLease lease) {
+    private void send(LeaseState lease) {
         lease.cancelRetry();
         if (lease.inFlight || lease.state.isFinal()) {
             return;
@@ -260,7 +260,7 @@ final class LeaseKeeper {
                 }));
     }
 
-    private void granted(KeptLease lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
+    private void granted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
         RegistrationState before = lease.state;
         lease.accepted = Optional.of(sent);
         lease.grant = Optional.of(grant);
@@ -289,7 +289,7 @@ final class LeaseKeeper {
         heartbeat.soon(grant);
     }
 
-    private void failed(KeptLease lease, LeaseData sent, RegistryException error) {
+    private void failed(LeaseState lease, LeaseData sent, RegistryException error) {
         if (error instanceof StaleGeneration stale) {
             stale(lease, sent, stale);
         } else if (error instanceof InvalidArgument || error instanceof InvalidServiceName) {
@@ -302,7 +302,7 @@ final class LeaseKeeper {
         }
     }
 
-    private void stale(KeptLease lease, LeaseData sent, StaleGeneration stale) {
+    private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {
         boolean newerWaits = lease.wanted.generation() > Math.max(sent.generation(), stale.current());
         // A process that starts is newer than what is there, whatever the clocks say. What has been registered before
         // gives way to a higher number, but not to an equal one: that is its own echo, or its own deregistration.
@@ -322,7 +322,7 @@ final class LeaseKeeper {
         }
     }
 
-    private void invalid(KeptLease lease, LeaseData sent, RegistryException error) {
+    private void invalid(LeaseState lease, LeaseData sent, RegistryException error) {
         lease.fail(sent.generation(), error);
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
@@ -339,7 +339,7 @@ final class LeaseKeeper {
         }
     }
 
-    private void tryAgainLater(KeptLease lease, LeaseData sent, RegistryException error) {
+    private void tryAgainLater(LeaseState lease, LeaseData sent, RegistryException error) {
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
             return;
@@ -356,7 +356,7 @@ final class LeaseKeeper {
         retryAfter(lease, delay);
     }
 
-    private void retryAfter(KeptLease lease, Duration delay) {
+    private void retryAfter(LeaseState lease, Duration delay) {
         lease.cancelRetry();
         try {
             lease.retry = Optional.of(timer.after(delay, () -> send(lease)));
@@ -372,13 +372,13 @@ final class LeaseKeeper {
         return error instanceof NotReady notReady ? notReady.retryAfter().orElse(Duration.ZERO) : Duration.ZERO;
     }
 
-    private void refuse(KeptLease lease, RegistryException error) {
+    private void refuse(LeaseState lease, RegistryException error) {
         log.warn("{} was refused: {}", lease.wanted.instance().id().value(), error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
         callbacks.tell(() -> lease.listener.onRefused(lease.handle, error));
     }
 
-    private void superseded(KeptLease lease, StaleGeneration stale) {
+    private void superseded(LeaseState lease, StaleGeneration stale) {
         log.warn(
                 "{} was superseded by another process",
                 lease.wanted.instance().id().value());
@@ -386,7 +386,7 @@ final class LeaseKeeper {
         callbacks.tell(() -> lease.listener.onSuperseded(lease.handle));
     }
 
-    private void finish(KeptLease lease, RegistrationState state, RegistryException reason) {
+    private void finish(LeaseState lease, RegistrationState state, RegistryException reason) {
         lease.cancelRetry();
         lease.known = false;
         lease.state = state;
@@ -396,7 +396,7 @@ final class LeaseKeeper {
         leases.remove(lease.wanted.instance().id(), lease);
     }
 
-    private static RegistryException ended(KeptLease lease) {
+    private static RegistryException ended(LeaseState lease) {
         return lease.state == RegistrationState.SUPERSEDED
                 ? new StaleGeneration(
                         "another process has registered " + lease.handle.id() + " later", lease.generationSent + 1)
@@ -405,13 +405,13 @@ final class LeaseKeeper {
 
     // ------------------------------------------------------------ what the heartbeat tells
 
-    Collection<KeptLease> leases() {
+    Collection<LeaseState> leases() {
         return leases.values();
     }
 
     /** A lease was renewed by a call sent at this time. */
     void renewed(LeaseRef ref, long sentAtNanos) {
-        KeptLease lease = meant(ref);
+        LeaseState lease = meant(ref);
         if (lease == null || !lease.known) {
             return;
         }
@@ -425,7 +425,7 @@ final class LeaseKeeper {
 
     /** The registry does not know a lease: register it again, not at the same moment as all others. */
     void unknown(LeaseRef ref) {
-        KeptLease lease = meant(ref);
+        LeaseState lease = meant(ref);
         if (lease == null || !lease.known) {
             return;
         }
@@ -437,7 +437,7 @@ final class LeaseKeeper {
     }
 
     /** The wait for a heartbeat has spread clients already, and is taken off; not so the leases of one client. */
-    private double spreadNanos(KeptLease lease) {
+    private double spreadNanos(LeaseState lease) {
         long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
         long leftNanos = Math.max(0, intervalNanos - lease.unaskedNanos) + SPREAD_MIN.toNanos();
         return Math.min(intervalNanos * config.lease().reregisterSpread(), (double)
@@ -446,7 +446,7 @@ final class LeaseKeeper {
 
     /** The registry knows a newer registration than that of this lease, unless that one is our own. */
     void superseded(LeaseRef ref) {
-        KeptLease lease = meant(ref);
+        LeaseState lease = meant(ref);
         if (lease != null && ref.generation() == lease.generationSent) {
             superseded(
                     lease,
@@ -456,7 +456,7 @@ final class LeaseKeeper {
     }
 
     /** Marks a lease that was not renewed for its whole length. */
-    void lost(KeptLease lease) {
+    void lost(LeaseState lease) {
         if (lease.state == RegistrationState.REGISTERED) {
             lease.state = RegistrationState.LOST;
             lease.show();
@@ -468,8 +468,8 @@ final class LeaseKeeper {
     }
 
     /** The lease that an answer means; null where it has ended, or was registered anew meanwhile. */
-    private @Nullable KeptLease meant(LeaseRef ref) {
-        KeptLease lease = leases.get(ref.instanceId());
+    private @Nullable LeaseState meant(LeaseRef ref) {
+        LeaseState lease = leases.get(ref.instanceId());
         return lease != null
                         && lease.accepted.isPresent()
                         && lease.accepted.get().generation() == ref.generation()

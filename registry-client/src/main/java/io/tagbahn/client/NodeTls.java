@@ -4,7 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.rpc.BadPem;
 import io.tagbahn.rpc.Pem;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -116,8 +116,8 @@ final class NodeTls {
     }
 
     /** The way to one node. */
-    RpcTls to(HostPort node) {
-        return new RpcTls() {
+    TlsProvider to(HostPort node) {
+        return new TlsProvider() {
             @Override
             public SSLEngine newEngine() {
                 SSLEngine engine = context().createSSLEngine(node.host().toString(), node.port());

@@ -26,11 +26,11 @@ final class RegisteringCalls {
 
     private static final Pattern TAG_FIELD = Pattern.compile("serviceTags\\[(\\d{1,9})](.*)");
 
-    private final CallGuard guard;
+    private final RegistryCalls guard;
     private final RegistryClientConfig config;
     private final LongSupplier nanos;
 
-    RegisteringCalls(CallGuard guard, RegistryClientConfig config, LongSupplier nanos) {
+    RegisteringCalls(RegistryCalls guard, RegistryClientConfig config, LongSupplier nanos) {
         this.guard = guard;
         this.config = config;
         this.nanos = nanos;

@@ -30,7 +30,7 @@ public final class Registration implements AutoCloseable {
     record View(Instance instance, List<Tag> tags, RegistrationState state, Optional<LeaseGrant> grant) {}
 
     private final LeaseKeeper keeper;
-    private final KeptLease lease;
+    private final LeaseState lease;
     private final CompletableFuture<LeaseGrant> firstAnswer = new CompletableFuture<>();
     private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
     private volatile View view;
@@ -38,7 +38,7 @@ public final class Registration implements AutoCloseable {
     Registration(LeaseKeeper keeper, RegistrationListener listener, LeaseData data) {
         this.keeper = keeper;
         this.view = new View(data.instance(), data.tags(), RegistrationState.REGISTERING, Optional.empty());
-        this.lease = new KeptLease(this, listener, data);
+        this.lease = new LeaseState(this, listener, data);
     }
 
     public InstanceId id() {
@@ -147,7 +147,7 @@ public final class Registration implements AutoCloseable {
         return id() + " " + state();
     }
 
-    KeptLease lease() {
+    LeaseState lease() {
         return lease;
     }
 

@@ -146,7 +146,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private CompletableFuture<ServicePeers> discovered(String serviceName) {
         ServiceName name = new ServiceName(serviceName);
-        return runtime.kept().answer(new Question.Named(name));
+        return runtime.kept().answer(new LookupQuery.Named(name));
     }
 
     /**
@@ -173,7 +173,7 @@ public final class RegistryClient implements AutoCloseable {
     private CompletableFuture<TagPeers> tagDiscovered(List<String> tags) {
         List<String> asked = List.copyOf(tags);
         Tag.parseAll("serviceTags", asked); // refuses what the registry would refuse, without asking it
-        return runtime.kept().answer(new Question.Tagged(asked));
+        return runtime.kept().answer(new LookupQuery.Tagged(asked));
     }
 
     /**
@@ -202,7 +202,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<SemanticAnswer> semanticDiscovered(MatchQuery query, Optional<Locality> near) {
-        return runtime.kept().answer(new Question.Meant(query, near));
+        return runtime.kept().answer(new LookupQuery.Meant(query, near));
     }
 
     // ------------------------------------------------------------ watching
@@ -216,13 +216,17 @@ public final class RegistryClient implements AutoCloseable {
         List<String> asked = List.copyOf(tags);
         Tag.parseAll("serviceTags", asked);
         return Watch.telling(
-                runtime.loops(), runtime.callbacks(), new WatchedTarget.Tags(asked), Watched::tags, listener);
+                runtime.loops(), runtime.callbacks(), new WatchedTarget.Tags(asked), WatchUpdate::tags, listener);
     }
 
     /** Who is found by meaning, inferred by the registry, now and whenever it changes, until the watch is closed. */
     public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
         return Watch.telling(
-                runtime.loops(), runtime.callbacks(), new WatchedTarget.Meant(query, near), Watched::meant, listener);
+                runtime.loops(),
+                runtime.callbacks(),
+                new WatchedTarget.Meant(query, near),
+                WatchUpdate::meant,
+                listener);
     }
 
     /** The ontologies under which the registry infers. */

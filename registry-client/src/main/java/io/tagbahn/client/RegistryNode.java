@@ -51,7 +51,7 @@ interface RegistryNode {
     CompletionStage<NodeStatus> status(CallContext context);
 
     /** The same node, for what tags mean. */
-    MeaningNode meaning();
+    SemanticNode meaning();
 
     AccessNode access();
 

@@ -119,7 +119,7 @@ public final class RegistryOntologies {
         return call((node, context) -> node.meaning().removeOntology(iri, context));
     }
 
-    private <T> CompletableFuture<T> call(CallGuard.NodeCall<T> call) {
+    private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
         return runtime.guard().call(timeout, Criticality.NORMAL, call);
     }
 

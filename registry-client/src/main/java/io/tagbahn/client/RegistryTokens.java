@@ -71,7 +71,7 @@ public final class RegistryTokens {
         return call((node, context) -> node.access().revokeToken(id, context));
     }
 
-    private <T> CompletableFuture<T> call(CallGuard.NodeCall<T> call) {
+    private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
         Duration timeout = runtime.config().call().writeTimeout();
         return runtime.guard().call(timeout, Criticality.NORMAL, call);
     }

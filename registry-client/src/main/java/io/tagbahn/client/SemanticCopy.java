@@ -80,7 +80,7 @@ public final class SemanticCopy implements AutoCloseable {
         this.runtime = runtime;
         this.index = TagIndex.empty(given.orElseGet(Closure::empty));
         this.hasOntologies = given.isPresent();
-        this.entries = new EntryCopy(
+        this.entries = new CatalogMirror(
                 runtime.loops(),
                 runtime.config().inference().entriesMax(),
                 (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
@@ -94,7 +94,7 @@ public final class SemanticCopy implements AutoCloseable {
                         closure -> runOnThread(() -> changed(closure)),
                         failure -> runOnThread(() -> failed(failure))));
         entries.start();
-        ontologies.ifPresent(OntologyCopy::start);
+        ontologies.ifPresent(OntologyMirror::start);
     }
 
     private static ThreadPoolExecutor singleThread(String name) {
@@ -161,7 +161,7 @@ public final class SemanticCopy implements AutoCloseable {
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public SemanticAnswer discover(MatchQuery query) {
-        HeldAnswer known = held.get(query);
+        LiveQuery known = held.get(query);
         if (known != null) {
             Optional<SemanticAnswer> answer = known.answer();
             if (answer.isPresent()) {
@@ -226,14 +226,14 @@ public final class SemanticCopy implements AutoCloseable {
                                 result, hosts, over.closure().version(), false)));
     }
 
-    private HeldAnswer held(MatchQuery query) {
-        HeldAnswer known = held.get(query);
+    private LiveQuery held(MatchQuery query) {
+        LiveQuery known = held.get(query);
         if (known != null) {
             return known;
         }
         makeRoom();
         return held.computeIfAbsent(query, fresh -> {
-            HeldAnswer made = new HeldAnswer(runtime, query, thread, () -> index);
+            LiveQuery made = new LiveQuery(runtime, query, thread, () -> index);
             made.refreshSoon();
             return made;
         });
@@ -242,7 +242,7 @@ public final class SemanticCopy implements AutoCloseable {
     private void makeRoom() {
         if (held.size() >= HELD_MAX) {
             held.values().stream()
-                    .min(Comparator.comparingLong(HeldAnswer::usedNanos))
+                    .min(Comparator.comparingLong(LiveQuery::usedNanos))
                     .ifPresent(oldest -> {
                         held.remove(oldest.query(), oldest);
                         oldest.close();

@@ -49,7 +49,7 @@ final class ThriftNode implements RegistryNode {
     private final HostPort address;
     private final RpcClient rpc;
     private final RpcClient waits;
-    private final MeaningNode meaning;
+    private final SemanticNode meaning;
     private final AccessNode access;
 
     /**
@@ -61,7 +61,7 @@ final class ThriftNode implements RegistryNode {
         this.address = address;
         this.rpc = rpc;
         this.waits = waits;
-        this.meaning = new ThriftMeaning(this);
+        this.meaning = new ThriftSemantics(this);
         this.access = new ThriftAccess(this);
     }
 
@@ -178,7 +178,7 @@ final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public MeaningNode meaning() {
+    public SemanticNode meaning() {
         return meaning;
     }
 

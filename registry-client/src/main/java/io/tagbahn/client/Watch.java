@@ -18,10 +18,10 @@ public final class Watch implements AutoCloseable {
     /** For the call besides its wait; twice, because a first attempt may take half of the time. */
     private static final Duration BESIDES = Duration.ofSeconds(5);
 
-    private final Loops loops;
+    private final PollingContext loops;
     private final WatchedTarget target;
     private final Told told;
-    private final CallGuard.Stay stay = new CallGuard.Stay();
+    private final RegistryCalls.Stay stay = new RegistryCalls.Stay();
     private volatile Optional<String> token = Optional.empty();
     private volatile boolean closed;
     private int failures;
@@ -29,7 +29,7 @@ public final class Watch implements AutoCloseable {
 
     /** What is done with answers and errors; called by one thread at a time, and may block only where it says so. */
     interface Told {
-        void answer(Watched answer);
+        void answer(WatchUpdate answer);
 
         void error(RegistryException error);
 
@@ -37,24 +37,24 @@ public final class Watch implements AutoCloseable {
         default void closed() {}
     }
 
-    Watch(Loops loops, WatchedTarget target, Told told) {
+    Watch(PollingContext loops, WatchedTarget target, Told told) {
         this.loops = loops;
         this.target = target;
         this.told = told;
-        this.answeredNanos = loops.nanos().getAsLong() - Loops.PAUSE.toNanos();
+        this.answeredNanos = loops.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
     }
 
     /** A watch that tells a listener. */
     static <A> Watch telling(
-            Loops loops,
+            PollingContext loops,
             Callbacks callbacks,
             WatchedTarget target,
-            Function<Watched, Optional<A>> answerOf,
+            Function<WatchUpdate, Optional<A>> answerOf,
             WatchListener<A> listener) {
         Latest<A> latest = new Latest<>(callbacks, loops.timer(), listener);
         return new Watch(loops, target, new Told() {
                     @Override
-                    public void answer(Watched answer) {
+                    public void answer(WatchUpdate answer) {
                         answerOf.apply(answer).ifPresent(latest::tell);
                     }
 
@@ -80,7 +80,7 @@ public final class Watch implements AutoCloseable {
         if (closed || loops.isClosed().getAsBoolean()) {
             return;
         }
-        CompletionStage<Watched> call = loops.guard()
+        CompletionStage<WatchUpdate> call = loops.guard()
                 .waitingCall(
                         WAIT.plus(BESIDES).multipliedBy(2),
                         stay,
@@ -97,7 +97,7 @@ public final class Watch implements AutoCloseable {
         });
     }
 
-    private void answered(Watched answer) {
+    private void answered(WatchUpdate answer) {
         long nowNanos = loops.nanos().getAsLong();
         Duration pause = loops.pauseSince(answeredNanos);
         answeredNanos = nowNanos + pause.toNanos();
@@ -130,7 +130,7 @@ public final class Watch implements AutoCloseable {
     /** The newest answer on its way to a listener; those that it was too slow for are left out. */
     private static final class Latest<A> {
         private final WatchListener<A> listener;
-        private final Coalesced telling;
+        private final CoalescingTask telling;
         /** What was not told yet; guarded by this. */
         private Optional<A> newest = Optional.empty();
 

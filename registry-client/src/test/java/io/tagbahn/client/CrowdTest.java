@@ -101,7 +101,7 @@ class CrowdTest {
         long arrivedBefore = arrived();
         List<CompletableFuture<ServicePeers>> answers = new ArrayList<>();
         long until = timer.getAsLong() + time.toNanos();
-        Question.Named question = new Question.Named(new ServiceName("s"));
+        LookupQuery.Named question = new LookupQuery.Named(new ServiceName("s"));
         while (timer.getAsLong() < until) {
             timer.run(Duration.ofNanos((long) (-Math.log(1 - random.nextDouble()) / perSecond * 1e9)));
             answers.add(clients.get(random.nextInt(clients.size())).kept.answer(question));
@@ -185,8 +185,8 @@ class CrowdTest {
         RegistryClientConfig config = RegistryClientConfig.defaults();
         Duration interval = Duration.ofSeconds(4);
         crowd(300, 1e6, Signal.STOP, config.withKept(config.kept().withRefreshEvery(interval)));
-        List<Question.Named> questions = IntStream.range(0, 5)
-                .mapToObj(i -> new Question.Named(new ServiceName("s" + i)))
+        List<LookupQuery.Named> questions = IntStream.range(0, 5)
+                .mapToObj(i -> new LookupQuery.Named(new ServiceName("s" + i)))
                 .toList();
         assertThat(clients)
                 .allSatisfy(client -> questions.forEach(

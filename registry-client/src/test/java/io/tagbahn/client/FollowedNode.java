@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** A node at which something changes with every call, in virtual time. */
-final class FollowedNode implements MeaningNode {
+final class FollowedNode implements SemanticNode {
 
     private final SteppedTimer timer;
     /** When each call came. */
@@ -38,11 +38,12 @@ final class FollowedNode implements MeaningNode {
     }
 
     @Override
-    public CompletionStage<Watched> watch(
+    public CompletionStage<WatchUpdate> watch(
             WatchedTarget target, Optional<String> token, Duration wait, CallContext context) {
         return answer(
                 token,
-                () -> new Watched("w" + calls.size(), Optional.of(new TagPeers(Map.of(), false)), Optional.empty()));
+                () -> new WatchUpdate(
+                        "w" + calls.size(), Optional.of(new TagPeers(Map.of(), false)), Optional.empty()));
     }
 
     /** Each page brings an entry of its own. */

@@ -26,8 +26,8 @@ class FollowingTest {
     private final SimulatedClient client = new SimulatedClient(RegistryClientConfig.defaults(), 3, 11);
     private final List<FollowedNode> nodes =
             client.nodes.stream().map(node -> new FollowedNode(client.timer)).toList();
-    private final Loops loops =
-            new Loops(client.guard, client.timer, client.timer, new SplittableRandom(12), () -> false);
+    private final PollingContext loops =
+            new PollingContext(client.guard, client.timer, client.timer, new SplittableRandom(12), () -> false);
     private final List<TagPeers> told = new ArrayList<>();
     private final List<RegistryException> errors = new ArrayList<>();
     private final WatchListener<TagPeers> listener = new WatchListener<>() {
@@ -47,7 +47,7 @@ class FollowingTest {
     }
 
     private Watch watch(QueueingExecutor callbacks) {
-        return Watch.telling(loops, new Callbacks(callbacks), TARGET, Watched::tags, listener);
+        return Watch.telling(loops, new Callbacks(callbacks), TARGET, WatchUpdate::tags, listener);
     }
 
     private int calls() {
@@ -89,7 +89,8 @@ class FollowingTest {
 
     @Test
     void changesOfEntriesArePaced() {
-        EntryCopy copy = new EntryCopy(loops, 1_000, (added, removed) -> CompletableFuture.completedFuture(null));
+        CatalogMirror copy =
+                new CatalogMirror(loops, 1_000, (added, removed) -> CompletableFuture.completedFuture(null));
         copy.start();
         client.timer.run(Duration.ofSeconds(1));
         assertThat(calls()).isBetween(18, 22);
@@ -100,7 +101,7 @@ class FollowingTest {
     void changeThatCouldNotBeTakenInIsToldAgainBeforeTheNextOne() {
         List<String> taken = new ArrayList<>();
         AtomicInteger refusals = new AtomicInteger();
-        EntryCopy copy = new EntryCopy(loops, 1_000, (added, removed) -> {
+        CatalogMirror copy = new CatalogMirror(loops, 1_000, (added, removed) -> {
             if (refusals.incrementAndGet() % 3 == 1) {
                 throw new RejectedExecutionException("no room");
             }
@@ -164,7 +165,7 @@ class FollowingTest {
     void taskIsNotOfferedToAThreadThatHasEnded() {
         QueueingExecutor thread = new QueueingExecutor(1);
         AtomicInteger done = new AtomicInteger();
-        Coalesced task = new Coalesced(thread, client.timer, done::incrementAndGet);
+        CoalescingTask task = new CoalescingTask(thread, client.timer, done::incrementAndGet);
         task.ask();
         task.ask();
         thread.runAll();

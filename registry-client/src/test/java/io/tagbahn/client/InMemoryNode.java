@@ -63,7 +63,7 @@ final class InMemoryNode implements RegistryNode {
     /** What it says it is. */
     String id;
     /** Asked for what tags mean. */
-    Optional<MeaningNode> meaning = Optional.empty();
+    Optional<SemanticNode> meaning = Optional.empty();
 
     InMemoryNode(int number, InMemoryRegistry registry, SteppedTimer timer, RandomGenerator random) {
         this.address = HostPort.parse("10.0.0." + number + ":21300");
@@ -148,7 +148,7 @@ final class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public MeaningNode meaning() {
+    public SemanticNode meaning() {
         return meaning.orElseThrow(UnsupportedOperationException::new);
     }
 

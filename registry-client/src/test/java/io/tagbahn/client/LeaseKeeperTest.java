@@ -455,15 +455,15 @@ class LeaseKeeperTest {
         Registration registration = registered("urn:a");
         client.nodes.get(0).hung = true;
         List<CompletableFuture<LeaseGrant>> updates = new ArrayList<>();
-        for (int i = 0; i <= KeptLease.UPDATES_WAITING_MAX; i++) {
+        for (int i = 0; i <= LeaseState.UPDATES_WAITING_MAX; i++) {
             updates.add(client.keeper.updateTags(registration.lease(), tags("urn:" + i)));
         }
         client.timer.run(Duration.ofMillis(1));
-        assertThat(updates.subList(0, KeptLease.UPDATES_WAITING_MAX)).noneMatch(CompletableFuture::isDone);
-        assertThat(updates.get(KeptLease.UPDATES_WAITING_MAX)).isCompletedExceptionally();
+        assertThat(updates.subList(0, LeaseState.UPDATES_WAITING_MAX)).noneMatch(CompletableFuture::isDone);
+        assertThat(updates.get(LeaseState.UPDATES_WAITING_MAX)).isCompletedExceptionally();
         client.nodes.get(0).hung = false;
         client.timer.run(Duration.ofSeconds(30));
-        assertThat(client.registry.tags(BOOKS.id())).containsExactly("urn:" + (KeptLease.UPDATES_WAITING_MAX - 1));
+        assertThat(client.registry.tags(BOOKS.id())).containsExactly("urn:" + (LeaseState.UPDATES_WAITING_MAX - 1));
     }
 
     @Test

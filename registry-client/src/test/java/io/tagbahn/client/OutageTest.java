@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.node.Node;
@@ -141,7 +141,7 @@ class OutageTest {
                 answer -> {}, // none in time
                 answer -> answer.complete(new Discovery.discover_result()), // neither a value nor an error
                 answer -> answer.completeExceptionally(new IllegalStateException("an answer that is none")));
-        RpcLoops loops = RpcLoops.start("stub", 1, System::nanoTime);
+        EventLoops loops = EventLoops.start("stub", 1, System::nanoTime);
         try {
             for (int way = 0; way < spoilt.size(); way++) {
                 AtomicInteger calls = new AtomicInteger();

@@ -90,7 +90,7 @@ record ProofNode(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public MeaningNode meaning() {
+    public SemanticNode meaning() {
         throw new UnsupportedOperationException();
     }
 }

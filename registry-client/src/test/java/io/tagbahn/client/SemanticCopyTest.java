@@ -136,8 +136,8 @@ class SemanticCopyTest {
         client().register("books", "10.0.0.1:80", NS + "Book");
         QueueingExecutor thread = new QueueingExecutor(0);
         TagIndex index = TagIndex.of(Closure.empty(), List.of(Tag.parse(NS + "Book")));
-        HeldAnswer held =
-                new HeldAnswer(client().runtime(), MatchQuery.of(TagPattern.parse(NS + "Book")), thread, () -> index);
+        LiveQuery held =
+                new LiveQuery(client().runtime(), MatchQuery.of(TagPattern.parse(NS + "Book")), thread, () -> index);
         held.refreshSoon();
         assertThat(held.first()).isNotDone();
         thread.room = 1;

@@ -20,11 +20,11 @@ final class SimulatedClient {
     final List<InMemoryNode> nodes;
     final NodePicker picker;
     boolean closed;
-    final CallTally tally = new CallTally();
-    final CallGuard guard;
+    final ClientCounters tally = new ClientCounters();
+    final RegistryCalls guard;
     final LeaseKeeper keeper;
-    final Loops loops;
-    final KeptAnswers kept;
+    final PollingContext loops;
+    final DiscoveryCache kept;
 
     SimulatedClient(RegistryClientConfig config, int nodeCount, long seed) {
         this(config, nodeCount, seed, new SteppedTimer());
@@ -55,9 +55,9 @@ final class SimulatedClient {
                 config.call().avoidFailedMax(),
                 timer,
                 random.split());
-        guard = new CallGuard(picker, config.call(), config::context, timer, timer, random.split(), tally);
-        loops = new Loops(guard, timer, timer, random.split(), () -> closed);
-        kept = new KeptAnswers(loops, config.kept(), tally);
+        guard = new RegistryCalls(picker, config.call(), config::context, timer, timer, random.split(), tally);
+        loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
+        kept = new DiscoveryCache(loops, config.kept(), tally);
         keeper = new LeaseKeeper(
                 guard, config, timer, new Callbacks(new DirectExecutor()), timer, timer, random.split());
     }

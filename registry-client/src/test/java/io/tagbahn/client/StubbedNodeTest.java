@@ -11,8 +11,8 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.node.Node;
@@ -43,12 +43,12 @@ class StubbedNodeTest {
     private final List<CallContext> seen = new CopyOnWriteArrayList<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile Optional<RegistryException> rejection = Optional.empty();
-    private RpcLoops loops;
+    private EventLoops loops;
     private RpcServer server;
 
     @BeforeEach
     void start() {
-        loops = RpcLoops.start("stub", 1, System::nanoTime);
+        loops = EventLoops.start("stub", 1, System::nanoTime);
         RpcService service = RpcService.builder()
                 .<Discovery.members_args, Discovery.members_result>method(
                         "members", Discovery.members_args::new, (arguments, call) -> {

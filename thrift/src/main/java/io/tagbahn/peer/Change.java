@@ -33,9 +33,9 @@ public sealed interface Change {
             long generation,
             int leaseMillis,
             long leftMillis,
-            Word word,
+            StatusOverride word,
             long origin,
-            Verdict verdict)
+            HealthVerdict verdict)
             implements Change {
 
         public RecordCopy {
@@ -53,9 +53,9 @@ public sealed interface Change {
                 long generation,
                 int leaseMillis,
                 long leftMillis,
-                Word word,
+                StatusOverride word,
                 long origin) {
-            this(instance, entries, generation, leaseMillis, leftMillis, word, origin, Verdict.NONE);
+            this(instance, entries, generation, leaseMillis, leftMillis, word, origin, HealthVerdict.NONE);
         }
 
         @Override
@@ -84,7 +84,13 @@ public sealed interface Change {
      * @param origin that of the record
      * @param verdict that of the record
      */
-    record PostedCopy(Instance instance, List<String> entries, long generation, Word word, long origin, Verdict verdict)
+    record PostedCopy(
+            Instance instance,
+            List<String> entries,
+            long generation,
+            StatusOverride word,
+            long origin,
+            HealthVerdict verdict)
             implements Change {
 
         public PostedCopy {
@@ -93,8 +99,8 @@ public sealed interface Change {
         }
 
         /** One of which no check has found out anything. */
-        public PostedCopy(Instance instance, List<String> entries, long generation, Word word, long origin) {
-            this(instance, entries, generation, word, origin, Verdict.NONE);
+        public PostedCopy(Instance instance, List<String> entries, long generation, StatusOverride word, long origin) {
+            this(instance, entries, generation, word, origin, HealthVerdict.NONE);
         }
 
         @Override

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param more whether there are more behind the last one
  */
-public record EntryList(NodeView node, List<String> entries, boolean more) {
+public record EntryList(ReplicaStatus node, List<String> entries, boolean more) {
 
     public EntryList {
         entries = List.copyOf(entries);

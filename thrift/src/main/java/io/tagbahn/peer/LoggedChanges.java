@@ -10,4 +10,4 @@ import java.util.List;
  * @param reset whether the position is not known there any more, so that changes may be missing
  * @param changes in their order; none where there was a reset
  */
-public record LoggedChanges(NodeView node, LogPosition next, boolean reset, List<LoggedChange> changes) {}
+public record LoggedChanges(ReplicaStatus node, LogPosition next, boolean reset, List<LoggedChange> changes) {}

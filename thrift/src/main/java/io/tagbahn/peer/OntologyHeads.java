@@ -9,7 +9,7 @@ import java.util.List;
  * @param digest of all heads; equal where these are
  * @param heads all of them; empty where the asker named the same digest
  */
-public record OntologyHeads(NodeView node, String digest, List<OntologyHead> heads) {
+public record OntologyHeads(ReplicaStatus node, String digest, List<OntologyHead> heads) {
 
     public OntologyHeads {
         heads = List.copyOf(heads);

@@ -10,7 +10,7 @@ import java.util.List;
  * @param tokens none where the asker knows the same
  * @param more whether there are some behind the last one
  */
-public record TokenPage(NodeView node, String digest, List<String> tokens, boolean more) {
+public record TokenPage(ReplicaStatus node, String digest, List<String> tokens, boolean more) {
 
     public TokenPage {
         tokens = List.copyOf(tokens);

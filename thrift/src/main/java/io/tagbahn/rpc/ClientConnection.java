@@ -56,7 +56,7 @@ final class ClientConnection {
     private final EventLoop loop;
     private final WireForm form;
     private final MessageLimits limits;
-    private final WireProtocol protocol;
+    private final BufferProtocol protocol;
     private final Deadlines deadlines;
     private final HostLookup hostLookup;
     final Consumer<PendingCall<?>> expiry = this::expire;
@@ -91,7 +91,7 @@ final class ClientConnection {
         loop = deadlines.loop();
         form = client.config().form();
         limits = client.config().message();
-        protocol = WireProtocol.of(form.compact(), limits);
+        protocol = BufferProtocol.of(form.compact(), limits);
     }
 
     // ------------------------------------------------------------ calls
@@ -439,13 +439,13 @@ final class ClientConnection {
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private final Channel opened;
-        private final MessageCutter cutter;
+        private final MessageFramer cutter;
         private boolean counted;
         private String broken = "";
 
         Inbound(Channel opened) {
             this.opened = opened;
-            cutter = new MessageCutter(opened.alloc(), limits, form);
+            cutter = new MessageFramer(opened.alloc(), limits, form);
         }
 
         @Override

@@ -20,7 +20,7 @@ final class Handshakes {
      * <p>It signs and verifies on the event loop, half a millisecond for a handshake: on another thread, a failure may
      * come when the connection has gone, and Netty then logs a warning for each such connection of a stranger.
      */
-    static SslHandler handler(RpcTls tls, Duration longest) {
+    static SslHandler handler(TlsProvider tls, Duration longest) {
         SslHandler handler = new SslHandler(tls.newEngine());
         handler.setHandshakeTimeoutMillis(longest.toMillis());
         return handler;

@@ -136,9 +136,9 @@ final class MessageScanner {
             return INCOMPLETE;
         }
         boolean right = compact
-                ? bytes.getByte(at) == CompactWire.PROTOCOL_ID
-                        && (bytes.getByte(at + 1) & CompactWire.VERSION_MASK) == CompactWire.VERSION
-                : (bytes.getInt(at) & 0xFFFFFF00) == BinaryWire.VERSION;
+                ? bytes.getByte(at) == CompactProtocol.PROTOCOL_ID
+                        && (bytes.getByte(at + 1) & CompactProtocol.VERSION_MASK) == CompactProtocol.VERSION
+                : (bytes.getInt(at) & 0xFFFFFF00) == BinaryProtocol.VERSION;
         if (!right) {
             throw new TProtocolException(TProtocolException.BAD_VERSION, "message of another protocol or version");
         }
@@ -240,7 +240,7 @@ final class MessageScanner {
             }
             used += idBytes;
         }
-        byte type = CompactWire.type(head);
+        byte type = CompactProtocol.type(head);
         // The head of a boolean field is its value too.
         if (type != TType.BOOL) {
             begin(type);
@@ -303,7 +303,7 @@ final class MessageScanner {
                 }
                 used += sizeBytes;
             }
-            type = number == 0 ? TType.STOP : CompactWire.type(head);
+            type = number == 0 ? TType.STOP : CompactProtocol.type(head);
         } else {
             if (count < 5) {
                 return INCOMPLETE;
@@ -329,8 +329,8 @@ final class MessageScanner {
             }
             if (number != 0) {
                 byte types = bytes.getByte(at + used++);
-                keyType = CompactWire.type(types >> 4);
-                valueType = CompactWire.type(types);
+                keyType = CompactProtocol.type(types >> 4);
+                valueType = CompactProtocol.type(types);
             }
         } else {
             if (count < 6) {
@@ -385,7 +385,7 @@ final class MessageScanner {
     }
 
     private int bytesMin(byte type) throws TProtocolException {
-        return compact ? CompactWire.bytesMin(type) : BinaryWire.bytesMin(type);
+        return compact ? CompactProtocol.bytesMin(type) : BinaryProtocol.bytesMin(type);
     }
 
     /** Bytes of every value of a type, or 0 where they differ. */

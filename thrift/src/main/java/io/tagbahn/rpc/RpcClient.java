@@ -37,7 +37,7 @@ public final class RpcClient implements AutoCloseable {
 
     private final InetSocketAddress address;
     private final RpcClientConfig config;
-    private final Optional<RpcTls> tls;
+    private final Optional<TlsProvider> tls;
     private final LongSupplier nanoTicker;
     private final PollPause pause;
     private final RandomGenerator random;
@@ -48,10 +48,10 @@ public final class RpcClient implements AutoCloseable {
     private volatile boolean closed;
 
     private RpcClient(
-            RpcLoops loops,
+            EventLoops loops,
             InetSocketAddress address,
             RpcClientConfig config,
-            Optional<RpcTls> tls,
+            Optional<TlsProvider> tls,
             RandomGenerator random) {
         this.address = address;
         this.tls = tls;
@@ -72,16 +72,16 @@ public final class RpcClient implements AutoCloseable {
      * @param random for the delays before reconnecting; used under a lock
      */
     public static RpcClient create(
-            RpcLoops loops, InetSocketAddress address, RpcClientConfig config, RandomGenerator random) {
+            EventLoops loops, InetSocketAddress address, RpcClientConfig config, RandomGenerator random) {
         return new RpcClient(loops, address, config, Optional.empty(), random);
     }
 
     /** Makes a client whose connections are encrypted where there is a {@code tls}. */
     public static RpcClient create(
-            RpcLoops loops,
+            EventLoops loops,
             InetSocketAddress address,
             RpcClientConfig config,
-            Optional<RpcTls> tls,
+            Optional<TlsProvider> tls,
             RandomGenerator random) {
         return new RpcClient(loops, address, config, tls, random);
     }
@@ -150,7 +150,7 @@ public final class RpcClient implements AutoCloseable {
         return config;
     }
 
-    Optional<RpcTls> tls() {
+    Optional<TlsProvider> tls() {
         return tls;
     }
 

@@ -35,7 +35,7 @@ public final class RpcServer implements AutoCloseable {
     private final Channel acceptor;
     private final ScheduledFuture<?> sweep;
 
-    private RpcServer(RpcLoops loops, InetSocketAddress bind, ServerShared shared) {
+    private RpcServer(EventLoops loops, InetSocketAddress bind, ServerShared shared) {
         this.shared = shared;
         this.connections = new OpenConnections<>(
                 shared.counters.connections, shared.limits.connectionsMax(), shared.nanoTicker, new Connections());
@@ -79,8 +79,8 @@ public final class RpcServer implements AutoCloseable {
      * @param bind port 0 takes a free one
      * @throws UncheckedIOException if the address can't be bound
      */
-    public static RpcServer start(RpcLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits) {
-        return start(loops, bind, service, limits, CallGate.open());
+    public static RpcServer start(EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits) {
+        return start(loops, bind, service, limits, AdmissionHook.open());
     }
 
     /**
@@ -89,7 +89,7 @@ public final class RpcServer implements AutoCloseable {
      * @throws UncheckedIOException if the address can't be bound
      */
     public static RpcServer start(
-            RpcLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, CallGate gate) {
+            EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, AdmissionHook gate) {
         return start(loops, bind, service, limits, gate, Optional.empty());
     }
 
@@ -100,12 +100,12 @@ public final class RpcServer implements AutoCloseable {
      * @throws UncheckedIOException if the address can't be bound
      */
     public static RpcServer start(
-            RpcLoops loops,
+            EventLoops loops,
             InetSocketAddress bind,
             RpcService service,
             RpcLimits limits,
-            CallGate gate,
-            Optional<? extends RpcTls> tls) {
+            AdmissionHook gate,
+            Optional<? extends TlsProvider> tls) {
         return new RpcServer(loops, bind, new ServerShared(service, limits, tls.map(each -> each), gate, loops));
     }
 
@@ -115,8 +115,9 @@ public final class RpcServer implements AutoCloseable {
      * @throws UncheckedIOException if the address can't be bound
      */
     public static RpcServer start(
-            RpcLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, RpcTls tls) {
-        return new RpcServer(loops, bind, new ServerShared(service, limits, Optional.of(tls), CallGate.open(), loops));
+            EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, TlsProvider tls) {
+        return new RpcServer(
+                loops, bind, new ServerShared(service, limits, Optional.of(tls), AdmissionHook.open(), loops));
     }
 
     /** The address that is bound. */

@@ -45,11 +45,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private final ServerShared shared;
     private final Channel channel;
-    private final MessageCutter cutter;
-    private final ConnectionClock clock;
+    private final MessageFramer cutter;
+    private final ConnectionTimeouts clock;
     private final Backlog backlog;
-    private final AnswerBatch batch;
-    private final AnswerQueue answers;
+    private final ResponseBatch batch;
+    private final ResponseQueue answers;
     private final Queue<CallInFlight> completed = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean completedScheduled = new AtomicBoolean();
 
@@ -76,10 +76,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         this.shared = shared;
         this.backlog = backlog;
         this.channel = channel;
-        cutter = new MessageCutter(channel.alloc(), shared.messageLimits);
-        batch = new AnswerBatch(shared, channel);
-        answers = new AnswerQueue(channel, batch, this::form);
-        clock = new ConnectionClock(shared.limits, shared.nanoTicker.getAsLong());
+        cutter = new MessageFramer(channel.alloc(), shared.messageLimits);
+        batch = new ResponseBatch(shared, channel);
+        answers = new ResponseQueue(channel, batch, this::form);
+        clock = new ConnectionTimeouts(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
         shared.loops.pause().hurry(clock.lastReadNanos());
     }
@@ -209,7 +209,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(ByteBuf message) throws BrokenStream {
-        WireProtocol protocol = shared.protocol(form().compact());
+        BufferProtocol protocol = shared.protocol(form().compact());
         protocol.readFrom(message);
         CallInFlight call = readHead(protocol);
         // A look at the clock would be a tenth of a refusal, and a buffer full of them is over within a millisecond.
@@ -239,7 +239,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return refusal.isPresent();
     }
 
-    private CallInFlight readHead(WireProtocol protocol) throws BrokenStream {
+    private CallInFlight readHead(BufferProtocol protocol) throws BrokenStream {
         try {
             TMessage head = protocol.readMessageBegin();
             if (head.type == TMessageType.CALL || head.type == TMessageType.ONEWAY) {
@@ -258,7 +258,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private <A extends TBase<?, ?>, R extends TBase<?, ?>> void invoke(
-            RpcService.Method<A, R> method, CallInFlight call, WireProtocol protocol) {
+            RpcService.Method<A, R> method, CallInFlight call, BufferProtocol protocol) {
         A arguments = method.newArguments().get();
         try {
             arguments.read(protocol);
@@ -416,7 +416,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void refuse(BrokenStream broken) {
         ByteBuf rest = cutter.rest();
         if (broken.reason() == CloseReason.PROTOCOL_ERROR && cutter.brokeBehindHead() && rest != null) {
-            WireProtocol protocol = shared.protocol(form().compact());
+            BufferProtocol protocol = shared.protocol(form().compact());
             protocol.readFrom(rest);
             try {
                 TMessage head = protocol.readMessageBegin();

@@ -19,38 +19,39 @@ final class ServerShared {
     final RpcService service;
     final RpcLimits limits;
     final MessageLimits messageLimits;
-    final CallGate gate;
-    final RpcLoops loops;
+    final AdmissionHook gate;
+    final EventLoops loops;
     final LongSupplier nanoTicker;
 
     /** Of encrypted connections; absent where they are plain. */
-    final Optional<RpcTls> tls;
+    final Optional<TlsProvider> tls;
 
     final CallPermits permits;
     final ServerCounters counters = new ServerCounters();
 
     /** Protocols keep no state between messages: the connections of a loop share them. */
-    private final FastThreadLocal<WireProtocol> binary = new FastThreadLocal<>() {
+    private final FastThreadLocal<BufferProtocol> binary = new FastThreadLocal<>() {
         @Override
-        protected WireProtocol initialValue() {
-            return WireProtocol.of(false, messageLimits);
+        protected BufferProtocol initialValue() {
+            return BufferProtocol.of(false, messageLimits);
         }
     };
 
-    private final FastThreadLocal<WireProtocol> compact = new FastThreadLocal<>() {
+    private final FastThreadLocal<BufferProtocol> compact = new FastThreadLocal<>() {
         @Override
-        protected WireProtocol initialValue() {
-            return WireProtocol.of(true, messageLimits);
+        protected BufferProtocol initialValue() {
+            return BufferProtocol.of(true, messageLimits);
         }
     };
 
     /** Only asked for on a loop, which is then the one whose thread it is. */
-    private final FastThreadLocal<CallGate.@Nullable Door> doors = new FastThreadLocal<>();
+    private final FastThreadLocal<AdmissionHook.@Nullable Door> doors = new FastThreadLocal<>();
 
-    private final Map<CloseReason, LogBudget> closeLogs = new EnumMap<>(CloseReason.class);
-    private final LogBudget failureLog;
+    private final Map<CloseReason, RateLimitedLog> closeLogs = new EnumMap<>(CloseReason.class);
+    private final RateLimitedLog failureLog;
 
-    ServerShared(RpcService service, RpcLimits limits, Optional<RpcTls> tls, CallGate gate, RpcLoops loops) {
+    ServerShared(
+            RpcService service, RpcLimits limits, Optional<TlsProvider> tls, AdmissionHook gate, EventLoops loops) {
         this.service = service;
         this.limits = limits;
         this.tls = tls;
@@ -60,18 +61,18 @@ final class ServerShared {
         messageLimits = limits.message();
         permits = new CallPermits(limits.callsInFlightMax());
         for (CloseReason reason : CloseReason.values()) {
-            closeLogs.put(reason, new LogBudget(nanoTicker));
+            closeLogs.put(reason, new RateLimitedLog(nanoTicker));
         }
-        failureLog = new LogBudget(nanoTicker);
+        failureLog = new RateLimitedLog(nanoTicker);
     }
 
-    WireProtocol protocol(boolean compactForm) {
+    BufferProtocol protocol(boolean compactForm) {
         return compactForm ? compact.get() : binary.get();
     }
 
     /** The door of the loop, on whose thread this runs. */
-    CallGate.Door door(EventLoop loop) {
-        CallGate.Door door = doors.get();
+    AdmissionHook.Door door(EventLoop loop) {
+        AdmissionHook.Door door = doors.get();
         if (door == null) {
             door = gate.door(loops.times(loop));
             doors.set(door);
@@ -81,7 +82,7 @@ final class ServerShared {
 
     /** Says that a connection was closed, once a second for each reason. */
     void logClose(CloseReason reason, Object peer, String why) {
-        LogBudget budget = closeLogs.get(reason);
+        RateLimitedLog budget = closeLogs.get(reason);
         long suppressed = budget == null ? -1 : budget.take();
         if (suppressed >= 0) {
             log.info("closed {}: {}: {} ({} more since the last such line)", peer, reason, why, suppressed);

@@ -4,8 +4,8 @@ package io.tagbahn.wire;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Verdict;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.peer.StatusOverride;
 import io.tagbahn.thrift.peer.PostedCopy;
 import io.tagbahn.thrift.peer.RecordCopy;
 import io.tagbahn.thrift.peer.Removal;
@@ -109,30 +109,30 @@ public final class WireChange {
         return value;
     }
 
-    private static io.tagbahn.thrift.peer.@Nullable Word word(Word word) {
+    private static io.tagbahn.thrift.peer.@Nullable Word word(StatusOverride word) {
         return word.version() == 0
                 ? null
                 : new io.tagbahn.thrift.peer.Word(WireInstance.toWire(word.status()), word.reason(), word.version());
     }
 
-    private static Word word(io.tagbahn.thrift.peer.@Nullable Word wire) {
+    private static StatusOverride word(io.tagbahn.thrift.peer.@Nullable Word wire) {
         return wire == null
-                ? Word.NONE
-                : new Word(
+                ? StatusOverride.NONE
+                : new StatusOverride(
                         WireInstance.fromWire(wire.getStatus()),
                         wire.getReason(),
                         positive("word.version", wire.getVersion()));
     }
 
-    private static io.tagbahn.thrift.peer.@Nullable Verdict verdict(Verdict verdict) {
+    private static io.tagbahn.thrift.peer.@Nullable Verdict verdict(HealthVerdict verdict) {
         return verdict.version() == 0
                 ? null
                 : new io.tagbahn.thrift.peer.Verdict(verdict.failing(), verdict.reason(), verdict.version());
     }
 
-    private static Verdict verdict(io.tagbahn.thrift.peer.@Nullable Verdict wire) {
+    private static HealthVerdict verdict(io.tagbahn.thrift.peer.@Nullable Verdict wire) {
         return wire == null
-                ? Verdict.NONE
-                : new Verdict(wire.isFailing(), wire.getReason(), positive("verdict.version", wire.getVersion()));
+                ? HealthVerdict.NONE
+                : new HealthVerdict(wire.isFailing(), wire.getReason(), positive("verdict.version", wire.getVersion()));
     }
 }

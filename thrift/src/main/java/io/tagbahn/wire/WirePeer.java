@@ -5,21 +5,21 @@ import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegisterMode;
-import io.tagbahn.peer.Applied;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Compared;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Decided;
-import io.tagbahn.peer.Decision;
+import io.tagbahn.peer.ApplyOutcome;
+import io.tagbahn.peer.ApplyResponse;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.CompareResponse;
+import io.tagbahn.peer.CopyPage;
 import io.tagbahn.peer.EntryList;
-import io.tagbahn.peer.Holding;
-import io.tagbahn.peer.LeasesLeft;
-import io.tagbahn.peer.Looked;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.peer.Outcome;
-import io.tagbahn.peer.Place;
-import io.tagbahn.peer.Renewed;
+import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.peer.LeaseTtlResponse;
+import io.tagbahn.peer.LookupResponse;
+import io.tagbahn.peer.RenewResponse;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.peer.TokenPage;
+import io.tagbahn.peer.WriteRequest;
+import io.tagbahn.peer.WriteResponse;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.peer.CheckOutcome;
@@ -36,22 +36,22 @@ public final class WirePeer {
 
     private WirePeer() {}
 
-    public static io.tagbahn.thrift.peer.NodeView toWire(NodeView node) {
+    public static io.tagbahn.thrift.peer.NodeView toWire(ReplicaStatus node) {
         return new io.tagbahn.thrift.peer.NodeView(node.ring(), node.filled(), node.holding(), node.whole());
     }
 
-    public static NodeView fromWire(io.tagbahn.thrift.peer.NodeView wire) {
-        return new NodeView(wire.getRing(), wire.isFilled(), wire.isHolding(), wire.getWhole());
+    public static ReplicaStatus fromWire(io.tagbahn.thrift.peer.NodeView wire) {
+        return new ReplicaStatus(wire.getRing(), wire.isFilled(), wire.isHolding(), wire.getWhole());
     }
 
     // ------------------------------------------------------------ decisions
 
-    public static io.tagbahn.thrift.peer.Decision toWire(Decision decision) {
-        if (decision instanceof Decision.Registration registration) {
+    public static io.tagbahn.thrift.peer.Decision toWire(WriteRequest decision) {
+        if (decision instanceof WriteRequest.Registration registration) {
             return io.tagbahn.thrift.peer.Decision.registration(WireLease.toWire(registration.command()));
-        } else if (decision instanceof Decision.Deregistration deregistration) {
+        } else if (decision instanceof WriteRequest.Deregistration deregistration) {
             return io.tagbahn.thrift.peer.Decision.deregistration(WireLease.toWire(deregistration.lease()));
-        } else if (decision instanceof Decision.StatusChange change) {
+        } else if (decision instanceof WriteRequest.StatusChange change) {
             StatusQuery query = new StatusQuery(change.id().value(), WireInstance.toWire(change.status()));
             return io.tagbahn.thrift.peer.Decision.status(query.setReason(change.reason()));
         }
@@ -59,14 +59,14 @@ public final class WirePeer {
     }
 
     /** @throws InvalidArgument where another node sent what is no decision */
-    public static Decision fromWire(io.tagbahn.thrift.peer.Decision wire) {
+    public static WriteRequest fromWire(io.tagbahn.thrift.peer.Decision wire) {
         if (wire.isSetRegistration()) {
-            return new Decision.Registration(WireLease.command(wire.getRegistration()));
+            return new WriteRequest.Registration(WireLease.command(wire.getRegistration()));
         } else if (wire.isSetDeregistration()) {
-            return new Decision.Deregistration(WireLease.fromWire("lease", wire.getDeregistration()));
+            return new WriteRequest.Deregistration(WireLease.fromWire("lease", wire.getDeregistration()));
         } else if (wire.isSetStatus()) {
             StatusQuery query = wire.getStatus();
-            return new Decision.StatusChange(
+            return new WriteRequest.StatusChange(
                     new InstanceId(query.getInstanceId()),
                     WireInstance.fromWire(query.getStatus()),
                     query.isSetReason() ? query.getReason() : "");
@@ -79,7 +79,7 @@ public final class WirePeer {
      *
      * @param brief whether he can do without
      */
-    public static io.tagbahn.thrift.peer.Decided toWire(Decided decided, Decision decision, boolean brief) {
+    public static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided, WriteRequest decision, boolean brief) {
         io.tagbahn.thrift.peer.Decided wire = toWire(decided);
         if (brief && wire.isSetRecord() && namesAll(decision)) {
             wire.getRecord().setEntries(List.of());
@@ -88,12 +88,12 @@ public final class WirePeer {
         return wire;
     }
 
-    private static boolean namesAll(Decision decision) {
-        return decision instanceof Decision.Registration registration
+    private static boolean namesAll(WriteRequest decision) {
+        return decision instanceof WriteRequest.Registration registration
                 && registration.command().mode() == RegisterMode.REPLACE;
     }
 
-    private static io.tagbahn.thrift.peer.Decided toWire(Decided decided) {
+    private static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided) {
         io.tagbahn.thrift.peer.Decided wire = new io.tagbahn.thrift.peer.Decided(
                 toWire(decided.node()), decided.generation(), decided.known(), decided.removed());
         decided.record().ifPresent(record -> wire.setRecord(WireChange.record(record)));
@@ -101,11 +101,11 @@ public final class WirePeer {
     }
 
     /** @param decision that was asked for */
-    public static Decided fromWire(io.tagbahn.thrift.peer.Decided wire, Decision decision) {
-        if (wire.isAsNamed() && wire.isSetRecord() && decision instanceof Decision.Registration registration) {
+    public static WriteResponse fromWire(io.tagbahn.thrift.peer.Decided wire, WriteRequest decision) {
+        if (wire.isAsNamed() && wire.isSetRecord() && decision instanceof WriteRequest.Registration registration) {
             wire.getRecord().setEntries(registration.command().entries());
         }
-        return new Decided(
+        return new WriteResponse(
                 fromWire(wire.getNode()),
                 wire.getGeneration(),
                 wire.isKnown(),
@@ -115,10 +115,10 @@ public final class WirePeer {
 
     // ------------------------------------------------------------ changes and leases
 
-    public static io.tagbahn.thrift.peer.Applied toWire(Applied applied) {
+    public static io.tagbahn.thrift.peer.Applied toWire(ApplyResponse applied) {
         List<io.tagbahn.thrift.peer.Outcome> outcomes =
                 new ArrayList<>(applied.outcomes().size());
-        for (Outcome outcome : applied.outcomes()) {
+        for (ApplyOutcome outcome : applied.outcomes()) {
             OutcomeKind kind = switch (outcome.kind()) {
                 case TAKEN -> OutcomeKind.TAKEN;
                 case STALE -> OutcomeKind.STALE;
@@ -134,53 +134,53 @@ public final class WirePeer {
         return new io.tagbahn.thrift.peer.Applied(toWire(applied.node()), outcomes);
     }
 
-    public static Applied fromWire(io.tagbahn.thrift.peer.Applied wire) {
-        List<Outcome> outcomes = new ArrayList<>(wire.getOutcomesSize());
+    public static ApplyResponse fromWire(io.tagbahn.thrift.peer.Applied wire) {
+        List<ApplyOutcome> outcomes = new ArrayList<>(wire.getOutcomesSize());
         for (io.tagbahn.thrift.peer.Outcome outcome : wire.getOutcomes()) {
-            Outcome.Kind kind = switch (outcome.getKind()) {
-                case TAKEN -> Outcome.Kind.TAKEN;
-                case STALE -> Outcome.Kind.STALE;
-                case GONE -> Outcome.Kind.GONE;
-                case REFUSED -> Outcome.Kind.REFUSED;
+            ApplyOutcome.Kind kind = switch (outcome.getKind()) {
+                case TAKEN -> ApplyOutcome.Kind.TAKEN;
+                case STALE -> ApplyOutcome.Kind.STALE;
+                case GONE -> ApplyOutcome.Kind.GONE;
+                case REFUSED -> ApplyOutcome.Kind.REFUSED;
             };
             List<String> removed = outcome.getRemoved();
-            outcomes.add(new Outcome(kind, outcome.getGeneration(), removed == null ? List.of() : removed));
+            outcomes.add(new ApplyOutcome(kind, outcome.getGeneration(), removed == null ? List.of() : removed));
         }
-        return new Applied(fromWire(wire.getNode()), outcomes);
+        return new ApplyResponse(fromWire(wire.getNode()), outcomes);
     }
 
-    public static io.tagbahn.thrift.peer.Renewed toWire(Renewed renewed) {
+    public static io.tagbahn.thrift.peer.Renewed toWire(RenewResponse renewed) {
         return new io.tagbahn.thrift.peer.Renewed(
                 toWire(renewed.node()),
                 WireLease.toWire(renewed.result().unknown()),
                 WireLease.toWire(renewed.result().superseded()));
     }
 
-    public static Renewed fromWire(io.tagbahn.thrift.peer.Renewed wire) {
-        return new Renewed(
+    public static RenewResponse fromWire(io.tagbahn.thrift.peer.Renewed wire) {
+        return new RenewResponse(
                 fromWire(wire.getNode()),
                 new HeartbeatResult(
                         WireLease.leases("unknown", wire.getUnknown()),
                         WireLease.leases("superseded", wire.getSuperseded())));
     }
 
-    public static io.tagbahn.thrift.peer.LeasesLeft toWire(LeasesLeft left) {
+    public static io.tagbahn.thrift.peer.LeasesLeft toWire(LeaseTtlResponse left) {
         return new io.tagbahn.thrift.peer.LeasesLeft(toWire(left.node()), left.leftMillis());
     }
 
-    public static LeasesLeft fromWire(io.tagbahn.thrift.peer.LeasesLeft wire) {
-        return new LeasesLeft(fromWire(wire.getNode()), wire.getLeftMillis());
+    public static LeaseTtlResponse fromWire(io.tagbahn.thrift.peer.LeasesLeft wire) {
+        return new LeaseTtlResponse(fromWire(wire.getNode()), wire.getLeftMillis());
     }
 
     // ------------------------------------------------------------ reads
 
     /** Each instance goes over the wire once, whatever the number of entries that it is under. */
-    public static <P> io.tagbahn.thrift.peer.Looked toWire(Looked<P> looked, Function<P, ServicePeer> form) {
+    public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> looked, Function<P, ServicePeer> form) {
         IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
         List<ServicePeer> peers = new ArrayList<>();
         List<List<Integer>> places = new ArrayList<>(looked.found().size());
         List<Integer> unfilled = new ArrayList<>();
-        for (Looked.Found<P> found : looked.found()) {
+        for (LookupResponse.Found<P> found : looked.found()) {
             if (!found.whole()) {
                 unfilled.add(places.size());
             }
@@ -200,10 +200,10 @@ public final class WirePeer {
     }
 
     /** @throws InvalidArgument where another node sent places outside its list */
-    public static <P> Looked<P> fromWire(io.tagbahn.thrift.peer.Looked wire, Function<ServicePeer, P> form) {
+    public static <P> LookupResponse<P> fromWire(io.tagbahn.thrift.peer.Looked wire, Function<ServicePeer, P> form) {
         List<P> peers = new ArrayList<>(wire.getPeersSize());
         wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
-        List<Looked.Found<P>> found = new ArrayList<>(wire.getPlacesSize());
+        List<LookupResponse.Found<P>> found = new ArrayList<>(wire.getPlacesSize());
         for (List<Integer> places : wire.getPlaces()) {
             List<P> under = new ArrayList<>(places.size());
             for (int place : places) {
@@ -212,15 +212,15 @@ public final class WirePeer {
                 }
                 under.add(peers.get(place));
             }
-            found.add(new Looked.Found<>(under, true));
+            found.add(new LookupResponse.Found<>(under, true));
         }
         for (int place : wire.getUnfilled()) {
             if (place < 0 || place >= found.size()) {
                 throw new InvalidArgument("unfilled", place + " is not within 0.." + (found.size() - 1));
             }
-            found.set(place, new Looked.Found<>(found.get(place).peers(), false));
+            found.set(place, new LookupResponse.Found<>(found.get(place).peers(), false));
         }
-        return new Looked<>(fromWire(wire.getNode()), found);
+        return new LookupResponse<>(fromWire(wire.getNode()), found);
     }
 
     public static io.tagbahn.thrift.peer.EntryList toWire(EntryList list) {
@@ -233,35 +233,35 @@ public final class WirePeer {
 
     // ------------------------------------------------------------ copies and comparisons
 
-    public static io.tagbahn.thrift.peer.Place toWire(Place place) {
+    public static io.tagbahn.thrift.peer.Place toWire(ScanCursor place) {
         io.tagbahn.thrift.peer.Place wire = new io.tagbahn.thrift.peer.Place(place.bucket());
         place.after().ifPresent(id -> wire.setAfterId(id.value()));
         return wire;
     }
 
-    public static Place fromWire(io.tagbahn.thrift.peer.Place wire) {
-        return new Place(
+    public static ScanCursor fromWire(io.tagbahn.thrift.peer.Place wire) {
+        return new ScanCursor(
                 wire.getBucket(), Optional.ofNullable(wire.getAfterId()).map(InstanceId::new));
     }
 
-    public static io.tagbahn.thrift.peer.Copies toWire(Copies copies) {
+    public static io.tagbahn.thrift.peer.Copies toWire(CopyPage copies) {
         io.tagbahn.thrift.peer.Copies wire =
                 new io.tagbahn.thrift.peer.Copies(toWire(copies.node()), WireChange.toWire(copies.changes()));
         copies.next().ifPresent(next -> wire.setNext(toWire(next)));
         return wire;
     }
 
-    public static Copies fromWire(io.tagbahn.thrift.peer.Copies wire) {
-        return new Copies(
+    public static CopyPage fromWire(io.tagbahn.thrift.peer.Copies wire) {
+        return new CopyPage(
                 fromWire(wire.getNode()),
                 WireChange.fromWire(wire.getChanges()),
                 wire.isSetNext() ? Optional.of(fromWire(wire.getNext())) : Optional.empty());
     }
 
-    public static io.tagbahn.thrift.peer.Compared toWire(Compared compared) {
+    public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {
         List<io.tagbahn.thrift.peer.Holding> holdings =
                 new ArrayList<>(compared.holdings().size());
-        for (Holding holding : compared.holdings()) {
+        for (InstanceDigest holding : compared.holdings()) {
             holdings.add(new io.tagbahn.thrift.peer.Holding(
                     holding.id().value(),
                     holding.generation(),
@@ -271,19 +271,19 @@ public final class WirePeer {
         return new io.tagbahn.thrift.peer.Compared(toWire(compared.node()), compared.buckets(), holdings);
     }
 
-    public static Compared fromWire(io.tagbahn.thrift.peer.Compared wire) {
-        List<Holding> holdings = new ArrayList<>(wire.getHoldingsSize());
+    public static CompareResponse fromWire(io.tagbahn.thrift.peer.Compared wire) {
+        List<InstanceDigest> holdings = new ArrayList<>(wire.getHoldingsSize());
         for (io.tagbahn.thrift.peer.Holding holding : wire.getHoldings()) {
-            holdings.add(new Holding(
+            holdings.add(new InstanceDigest(
                     new InstanceId(holding.getInstanceId()),
                     holding.getGeneration(),
-                    Holding.Kind.valueOf(holding.getKind().name()),
+                    InstanceDigest.Kind.valueOf(holding.getKind().name()),
                     holding.getHash()));
         }
-        return new Compared(fromWire(wire.getNode()), wire.getBuckets(), holdings);
+        return new CompareResponse(fromWire(wire.getNode()), wire.getBuckets(), holdings);
     }
 
-    public static io.tagbahn.thrift.peer.Checked toWire(Checked checked) {
+    public static io.tagbahn.thrift.peer.Checked toWire(CheckResponse checked) {
         CheckOutcome outcome = switch (checked.outcome()) {
             case PASSED -> CheckOutcome.PASSED;
             case FAILED -> CheckOutcome.FAILED;
@@ -292,13 +292,13 @@ public final class WirePeer {
         return new io.tagbahn.thrift.peer.Checked(toWire(checked.node()), outcome, checked.reason());
     }
 
-    public static Checked fromWire(io.tagbahn.thrift.peer.Checked wire) {
-        Checked.Outcome outcome = switch (wire.getOutcome()) {
-            case PASSED -> Checked.Outcome.PASSED;
-            case FAILED -> Checked.Outcome.FAILED;
-            case UNKNOWN -> Checked.Outcome.UNKNOWN;
+    public static CheckResponse fromWire(io.tagbahn.thrift.peer.Checked wire) {
+        CheckResponse.Outcome outcome = switch (wire.getOutcome()) {
+            case PASSED -> CheckResponse.Outcome.PASSED;
+            case FAILED -> CheckResponse.Outcome.FAILED;
+            case UNKNOWN -> CheckResponse.Outcome.UNKNOWN;
         };
-        return new Checked(fromWire(wire.getNode()), outcome, wire.getReason());
+        return new CheckResponse(fromWire(wire.getNode()), outcome, wire.getReason());
     }
 
     public static io.tagbahn.thrift.peer.TokenPage toWire(TokenPage page) {

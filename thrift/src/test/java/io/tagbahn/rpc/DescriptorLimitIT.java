@@ -32,7 +32,7 @@ class DescriptorLimitIT {
         private Node() {}
 
         public static void main(String[] args) throws IOException {
-            try (RpcLoops loops = RpcLoops.start("rpc", 1, System::nanoTime);
+            try (EventLoops loops = EventLoops.start("rpc", 1, System::nanoTime);
                     RpcServer server = RpcServer.start(
                             loops,
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -55,7 +55,7 @@ class PollPauseTest {
     void connectionsAndCallsInAndOutEndThem() throws Exception {
         AtomicLong now = new AtomicLong(CALM);
         WireForm form = WireForm.FRAMED_BINARY;
-        try (RpcLoops loops = RpcLoops.start("hurried", 1, now::get, pause);
+        try (EventLoops loops = EventLoops.start("hurried", 1, now::get, pause);
                 RpcServer server = server(loops);
                 RawClient raw = new RawClient(server.address());
                 ServerCase other = new ServerCase(RpcLimits.defaults());
@@ -82,7 +82,7 @@ class PollPauseTest {
         }
     }
 
-    private static RpcServer server(RpcLoops loops) {
+    private static RpcServer server(EventLoops loops) {
         return RpcServer.start(
                 loops,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -94,7 +94,7 @@ class PollPauseTest {
     void pausingLoopLeavesSocketsUnreadButIsWokenByATask() throws Exception {
         PollPause endless = new PollPause(Duration.ofHours(1), Set.of("owners"), wanted::get, System.nanoTime() - CALM);
         WireForm form = WireForm.FRAMED_BINARY;
-        try (RpcLoops loops = RpcLoops.start("pausing", 1, System::nanoTime, endless);
+        try (EventLoops loops = EventLoops.start("pausing", 1, System::nanoTime, endless);
                 RpcServer server = server(loops)) {
             Thread loop = loops.group().submit(Thread::currentThread).get(20, TimeUnit.SECONDS);
             await().until(() -> loop.getState() == Thread.State.TIMED_WAITING);

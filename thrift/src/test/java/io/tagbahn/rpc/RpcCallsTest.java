@@ -33,12 +33,12 @@ class RpcCallsTest {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     private final TestService service = new TestService();
-    private RpcLoops loops;
+    private EventLoops loops;
     private RpcServer server;
 
     @BeforeEach
     void start() {
-        loops = RpcLoops.start("rpc-test", 2, System::nanoTime);
+        loops = EventLoops.start("rpc-test", 2, System::nanoTime);
         server = RpcServer.start(
                 loops,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

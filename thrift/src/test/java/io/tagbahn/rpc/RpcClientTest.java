@@ -38,7 +38,7 @@ class RpcClientTest {
     private static final RpcClientConfig CONFIG = RpcClientConfig.defaults();
     private static final RpcClientConfig FAIL = CONFIG.withWhileDisconnected(RpcClientConfig.WhileDisconnected.FAIL);
 
-    private final RpcLoops loops = RpcLoops.start("rpc-test", 2, System::nanoTime);
+    private final EventLoops loops = EventLoops.start("rpc-test", 2, System::nanoTime);
 
     @AfterEach
     void stop() {

@@ -162,7 +162,7 @@ class RpcServerLimitsTest {
                         (arguments, call) -> CompletableFuture.completedFuture(TestService.owners(
                                 "short".equals(arguments.getTag()) ? "\uD800" : "x".repeat(5_000) + "\uDC00x")))
                 .build();
-        try (RpcLoops loops = RpcLoops.start("rpc-test", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("rpc-test", 1, System::nanoTime);
                 RpcServer server = RpcServer.start(
                         loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, LIMITS);
                 RawClient raw = new RawClient(server.address())) {

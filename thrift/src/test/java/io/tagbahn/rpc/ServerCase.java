@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 final class ServerCase implements AutoCloseable {
 
     final TestService service = new TestService();
-    final RpcLoops loops = RpcLoops.start("rpc-test", 2, System::nanoTime);
+    final EventLoops loops = EventLoops.start("rpc-test", 2, System::nanoTime);
     final RpcServer server;
 
     ServerCase(RpcLimits limits) {

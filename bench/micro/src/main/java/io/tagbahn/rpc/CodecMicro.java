@@ -48,7 +48,7 @@ public class CodecMicro {
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final MessageLimits LIMITS = new MessageLimits(MESSAGE_BYTES_MAX, 1 << 16, 1 << 16, 16);
 
-    private final WireProtocol protocol = WireProtocol.of(true, LIMITS);
+    private final BufferProtocol protocol = BufferProtocol.of(true, LIMITS);
     private final ByteBuf out = Unpooled.buffer(MESSAGE_BYTES_MAX);
     private final RegisterRequest request;
     private final Map<String, Instance> found = new HashMap<>();

@@ -10,7 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.tagbahn.rpc.RpcLoops;
+import io.tagbahn.rpc.EventLoops;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class EventReaders implements AutoCloseable {
     private EventReaders() {}
 
     /** Opens so many that watch the tags in turn; the first event of each may be still to come. */
-    static EventReaders open(RpcLoops loops, InetSocketAddress http, List<String> tags, int count) {
+    static EventReaders open(EventLoops loops, InetSocketAddress http, List<String> tags, int count) {
         EventReaders all = new EventReaders();
         List<ChannelFuture> opening = new ArrayList<>();
         for (int i = 0; i < count; i++) {

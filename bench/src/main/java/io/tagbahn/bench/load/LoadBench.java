@@ -11,9 +11,9 @@ import io.tagbahn.bench.RunningCluster.RunningNode;
 import io.tagbahn.bench.load.GcLog.Pauses;
 import io.tagbahn.bench.load.LoadRow.NodesUse;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -92,7 +92,7 @@ public final class LoadBench implements AutoCloseable {
 
     private List<LoadRow> measure() throws IOException {
         List<LoadRow> rows = new ArrayList<>();
-        try (RpcLoops loops = RpcLoops.start("load-setup", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("load-setup", 1, System::nanoTime);
                 RpcClient client = RpcClient.create(
                         loops, socket(addresses.get(0)), RpcClientConfig.defaults(), new SplittableRandom(1))) {
             progress.accept("registering " + catalogue.tags() + " tags");

@@ -7,9 +7,9 @@ import io.tagbahn.bench.LoopOutcome;
 import io.tagbahn.bench.OpenLoop;
 import io.tagbahn.bench.WireCall;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -89,7 +89,7 @@ final class LoadProcess implements AutoCloseable {
     public static void main(String[] args) throws Exception {
         WorkerPlan plan = WorkerPlan.of(args);
         List<RpcClient> clients = new ArrayList<>();
-        try (RpcLoops loops = RpcLoops.start("load", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("load", 1, System::nanoTime);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (int i = 0; i < plan.connections(); i++) {
                 clients.add(client(
@@ -124,7 +124,7 @@ final class LoadProcess implements AutoCloseable {
         }
     }
 
-    private static RpcClient client(RpcLoops loops, HostPort address, int seed) {
+    private static RpcClient client(EventLoops loops, HostPort address, int seed) {
         return RpcClient.create(
                 loops,
                 InetSocketAddress.createUnresolved(address.host().toString(), address.port()),
@@ -132,7 +132,7 @@ final class LoadProcess implements AutoCloseable {
                 new SplittableRandom(seed));
     }
 
-    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload, RpcLoops loops)
+    private static LoopOutcome run(Stage stage, List<RpcClient> clients, Workload workload, EventLoops loops)
             throws InterruptedException {
         if (stage instanceof Stage.AtRate open) {
             int[] next = {0};
@@ -150,7 +150,7 @@ final class LoadProcess implements AutoCloseable {
 
     /** What is scheduled runs once the loop has read what there is; a plain task would go before the answers. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task reports what fails by itself
-    private static Executor afterPoll(RpcLoops loops) {
+    private static Executor afterPoll(EventLoops loops) {
         return task -> loops.group().schedule(task, 0, TimeUnit.NANOSECONDS);
     }
 

@@ -3,7 +3,7 @@ package io.tagbahn.bench.overload;
 
 import io.tagbahn.bench.CountingCluster;
 import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.rpc.RpcLoops;
+import io.tagbahn.rpc.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ public final class OverloadBench {
     private void measure(boolean enforced, List<Manners> all) throws IOException {
         progress.accept(
                 "starting " + plan.nodes() + " nodes that refuse " + (enforced ? "what is too much" : "nothing"));
-        try (RpcLoops loops = RpcLoops.start("overload", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("overload", 1, System::nanoTime);
                 Rig measured = Rig.around(cluster(enforced, "measured"), plan, loops, generation);
                 Rig twin = Rig.around(cluster(enforced, "twin"), plan, loops, generation);
                 Leases leases = Leases.start(measured.client(), plan.leases(), OverloadPlan.LEASE, generation)) {

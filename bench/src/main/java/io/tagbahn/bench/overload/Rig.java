@@ -8,9 +8,9 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -30,7 +30,8 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
     private static final int ASKED_IN_TURN = 501;
 
     /** Takes the cluster over, also where it fails. */
-    static Rig around(CountingCluster cluster, OverloadPlan plan, RpcLoops loops, long generation) throws IOException {
+    static Rig around(CountingCluster cluster, OverloadPlan plan, EventLoops loops, long generation)
+            throws IOException {
         List<HostPort> addresses =
                 cluster.nodes().stream().map(RunningNode::address).toList();
         RpcClient client =

@@ -4,7 +4,7 @@ package io.tagbahn.bench.scale;
 import io.tagbahn.bench.CountingCluster;
 import io.tagbahn.bench.JavaProcess;
 import io.tagbahn.bench.Progress;
-import io.tagbahn.rpc.RpcLoops;
+import io.tagbahn.rpc.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class ScaleBench {
     }
 
     private ScaleResults run() {
-        try (RpcLoops loops = RpcLoops.start("scale", 1, ticker)) {
+        try (EventLoops loops = EventLoops.start("scale", 1, ticker)) {
             for (Setup setup : plan.small()) {
                 onCluster(setup, loops, meter -> costs.addAll(meter.costs(setup)));
             }
@@ -79,7 +79,8 @@ public final class ScaleBench {
         void on(ScaledCluster cluster) throws IOException, InterruptedException;
     }
 
-    private void onCluster(Setup setup, RpcLoops loops, Measuring measuring) throws IOException, InterruptedException {
+    private void onCluster(Setup setup, EventLoops loops, Measuring measuring)
+            throws IOException, InterruptedException {
         schedule.tell("starting " + setup.nodes() + " nodes, k = " + setup.replicas());
         List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
         jvm.add("-XX:MaxRAMPercentage=" + Math.max(2, 50 / setup.nodes()));

@@ -3,15 +3,15 @@ package io.tagbahn.bench.scale;
 
 import io.tagbahn.bench.CountingCluster;
 import io.tagbahn.bench.EchoProcess;
-import io.tagbahn.bench.Insistence;
 import io.tagbahn.bench.LoopOutcome;
 import io.tagbahn.bench.OpenLoop;
+import io.tagbahn.bench.RetryOnOverload;
 import io.tagbahn.bench.RunningCluster.RunningNode;
 import io.tagbahn.bench.WireCall;
 import io.tagbahn.bench.scale.ScalePlan.Beating;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServiceNamesResult;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class ScaledCluster implements AutoCloseable {
 
     private final CountingCluster cluster;
     private final List<RpcClient> clients = new ArrayList<>();
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final Population population;
     private final CostMeter meter;
     private final ScalePlan plan;
@@ -55,7 +55,7 @@ final class ScaledCluster implements AutoCloseable {
     ScaledCluster(
             CountingCluster cluster,
             Population population,
-            RpcLoops loops,
+            EventLoops loops,
             ScalePlan plan,
             Schedule schedule,
             LongSupplier ticker) {
@@ -108,7 +108,7 @@ final class ScaledCluster implements AutoCloseable {
             RpcClient client = clients.get(index % clients.size());
             Supplier<CompletableFuture<Object>> call =
                     () -> population.register(index).on(client).thenApply(answer -> answer);
-            CompletionStage<Object> done = Insistence.on(call, call);
+            CompletionStage<Object> done = RetryOnOverload.on(call, call);
             done.whenComplete((answer, failure) -> {
                 inFlight.release();
                 if (failure != null) {

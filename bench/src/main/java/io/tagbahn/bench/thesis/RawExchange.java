@@ -10,7 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.tagbahn.rpc.RpcLoops;
+import io.tagbahn.rpc.EventLoops;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,13 +27,13 @@ final class RawExchange implements AutoCloseable {
     private static final int WARMING = 2_000;
     private static final int PATIENCE_SECONDS = 20;
 
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final Side server = new Side();
     private final Side client = new Side();
     private final Channel connection;
 
     RawExchange(LongSupplier ticker) {
-        loops = RpcLoops.start("raw", 2, ticker);
+        loops = EventLoops.start("raw", 2, ticker);
         Channel acceptor = new ServerBootstrap()
                 .group(loops.group().next())
                 .channel(NioServerSocketChannel.class)

@@ -9,9 +9,9 @@ import io.tagbahn.bench.thesis.ThesisPlan.Setup;
 import io.tagbahn.bench.thesis.ThesisRun.Sample;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Tag;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -83,7 +83,7 @@ public final class ThesisBench {
 
     private List<ThesisRow> run() {
         try (EchoProcess echo = EchoProcess.start();
-                RpcLoops loops = RpcLoops.start("bench", 1, ticker)) {
+                EventLoops loops = EventLoops.start("bench", 1, ticker)) {
             progress.at(0, "warming up");
             warmUp(loops, echo);
             // The machine may be busier at one time than at another: every setup has its runs all along.
@@ -111,7 +111,7 @@ public final class ThesisBench {
         return (done + clustersDone * CLUSTER_NANOS) / (warmNanos + plan.clusters() * CLUSTER_NANOS);
     }
 
-    private void on(Setup setup, RpcLoops loops, EchoProcess echoProcess, Consumer<ThesisRun> use) {
+    private void on(Setup setup, EventLoops loops, EchoProcess echoProcess, Consumer<ThesisRun> use) {
         RpcClientConfig config = RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX);
         try (RunningCluster cluster = starter.start(setup.nodes(), setup.replicas(), List.of());
                 RpcClient node = RpcClient.create(
@@ -122,7 +122,7 @@ public final class ThesisBench {
     }
 
     /** On several clusters: what was compiled for one is thrown away when the first ends, and when another kind begins. */
-    private void warmUp(RpcLoops loops, EchoProcess echo) {
+    private void warmUp(EventLoops loops, EchoProcess echo) {
         long startNanos = ticker.getAsLong();
         DoubleSupplier part = () -> (double) (ticker.getAsLong() - startNanos)
                 / Math.max(1, plan.warmUp().toNanos());

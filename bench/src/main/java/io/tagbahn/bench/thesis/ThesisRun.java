@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
-import io.tagbahn.bench.Insistence;
+import io.tagbahn.bench.RetryOnOverload;
 import io.tagbahn.bench.WireCall;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
@@ -223,7 +223,7 @@ final class ThesisRun {
 
     private <R extends TBase<R, F>, F extends TFieldIdEnum> CompletableFuture<R> insisting(
             WireCall<R, F> call, RpcClient client) {
-        return Insistence.on(() -> call.on(client), () -> {
+        return RetryOnOverload.on(() -> call.on(client), () -> {
             repeated.incrementAndGet();
             // Part of it may have been carried out: only a newer registration takes its place.
             return call.renewed(generation.incrementAndGet()).on(client);

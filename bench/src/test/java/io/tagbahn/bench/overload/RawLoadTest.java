@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.rpc.CallGate;
-import io.tagbahn.rpc.ReadyAnswer;
+import io.tagbahn.rpc.AdmissionHook;
+import io.tagbahn.rpc.EncodedResponse;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.thrift.Discovery;
@@ -34,13 +34,13 @@ class RawLoadTest {
 
     private final AtomicInteger told = new AtomicInteger();
 
-    private static ReadyAnswer refusal(Signal signal, Optional<Duration> wait) {
-        return new ReadyAnswer(
+    private static EncodedResponse refusal(Signal signal, Optional<Duration> wait) {
+        return new EncodedResponse(
                 WireErrors.fail(new Discovery.tagDiscover_result(), new Overloaded("too much", signal, wait))
                         .orElseThrow());
     }
 
-    private Offered run(CallGate.Door door, OfferedLoad load) throws Exception {
+    private Offered run(AdmissionHook.Door door, OfferedLoad load) throws Exception {
         RpcService service = RpcService.builder()
                 .method("tagDiscover", Discovery.tagDiscover_args::new, (arguments, call) -> {
                     if (arguments.getQuery().isSetContext()) {
@@ -51,7 +51,7 @@ class RawLoadTest {
                     return CompletableFuture.completedFuture(result);
                 })
                 .build();
-        try (RpcLoops loops = RpcLoops.start("raw-load-test", 1, System::nanoTime);
+        try (EventLoops loops = EventLoops.start("raw-load-test", 1, System::nanoTime);
                 RpcServer server = RpcServer.start(
                         loops,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -76,7 +76,7 @@ class RawLoadTest {
 
     @Test
     void allThatIsDueIsSentAndAnswered() throws Exception {
-        Offered offered = run(CallGate.Door.OPEN, open(Manners.OBEDIENT));
+        Offered offered = run(AdmissionHook.Door.OPEN, open(Manners.OBEDIENT));
         assertThat(offered.calls).isBetween(195L, 202L);
         assertThat(offered.good).isEqualTo(offered.calls);
         assertThat(offered.sent).isEqualTo(offered.calls);
@@ -92,31 +92,33 @@ class RawLoadTest {
 
     @Test
     void aClosedLoopKeepsCallsInFlight() throws Exception {
-        Offered offered = run(CallGate.Door.OPEN, OfferedLoad.closed(LENGTH, 4));
+        Offered offered = run(AdmissionHook.Door.OPEN, OfferedLoad.closed(LENGTH, 4));
         assertThat(offered.good).isEqualTo(offered.calls).isGreaterThan(20);
     }
 
     @Test
     void naiveCallersCallAgainThreeTimesAndTellNoDeadline() throws Exception {
-        Optional<ReadyAnswer> refusal = Optional.of(refusal(Signal.TRY_ELSEWHERE, Optional.empty()));
+        Optional<EncodedResponse> refusal = Optional.of(refusal(Signal.TRY_ELSEWHERE, Optional.empty()));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.NAIVE));
         assertThat(offered.good).isZero();
         assertThat(offered.sent).isEqualTo(4 * offered.calls);
         assertThat(offered.refused).isEqualTo(offered.sent);
-        run(CallGate.Door.OPEN, open(Manners.NAIVE));
+        run(AdmissionHook.Door.OPEN, open(Manners.NAIVE));
         assertThat(told.get()).isZero();
     }
 
     @Test
     void quietCallersDoNotCallAgain() throws Exception {
-        Optional<ReadyAnswer> refusal = Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
+        Optional<EncodedResponse> refusal =
+                Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.QUIET));
         assertThat(offered.refused).isEqualTo(offered.sent).isEqualTo(offered.calls);
     }
 
     @Test
     void obedientCallersKeepBackWhatWouldBeRefusedAndStayWithinTheirBudget() throws Exception {
-        Optional<ReadyAnswer> refusal = Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
+        Optional<EncodedResponse> refusal =
+                Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.OBEDIENT));
         assertThat(offered.good).isZero();
         assertThat(offered.keptBack).isPositive();

@@ -37,7 +37,7 @@ public final class Caller implements AutoCloseable {
 
     private static final Duration SWEEP = Duration.ofSeconds(1);
 
-    private final CallParts parts;
+    private final CallerContext parts;
     private final HostFeed feed;
     private final Runnable end;
     private volatile boolean closed;
@@ -50,7 +50,7 @@ public final class Caller implements AutoCloseable {
 
     /** The parts, for a caller that says whether it is closed. */
     private interface PartsOfThis {
-        CallParts with(BooleanSupplier isClosed);
+        CallerContext with(BooleanSupplier isClosed);
     }
 
     /** A caller with everything on; it begins to watch the hosts, and calls wait for the first list. */
@@ -126,7 +126,9 @@ public final class Caller implements AutoCloseable {
             LongSupplier nanos,
             RandomGenerator random) {
         Caller caller = new Caller(
-                isClosed -> CallParts.of(target, config, kinds, listener, timer, nanos, random, isClosed), feed, end);
+                isClosed -> CallerContext.of(target, config, kinds, listener, timer, nanos, random, isClosed),
+                feed,
+                end);
         caller.sweepLater();
         feed.start(caller.new RosterSink());
         return caller;

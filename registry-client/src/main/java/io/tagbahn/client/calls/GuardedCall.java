@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.client.calls.CallTally.Count;
+import io.tagbahn.client.calls.CallerCounters.Count;
 import io.tagbahn.client.calls.TrackedHost.FailureOrAnswer;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.model.Overloaded;
@@ -33,7 +33,7 @@ final class GuardedCall<T> {
 
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
-    private final CallParts parts;
+    private final CallerContext parts;
     private final Idempotency idempotency;
     private final AsyncHostCall<T> function;
     private final Executor goingOn;
@@ -55,7 +55,7 @@ final class GuardedCall<T> {
      * @param blocking whether the function blocks: its attempts can't be given up then
      */
     GuardedCall(
-            CallParts parts,
+            CallerContext parts,
             Idempotency idempotency,
             Duration timeout,
             AsyncHostCall<T> function,
@@ -71,7 +71,7 @@ final class GuardedCall<T> {
     }
 
     CompletableFuture<T> start() {
-        CallTally tally = parts.tally();
+        CallerCounters tally = parts.tally();
         tally.count(Count.CALLS);
         end.whenComplete((value, error) -> ended(error));
         if (parts.isClosed().getAsBoolean()) {
@@ -165,7 +165,7 @@ final class GuardedCall<T> {
             fail(new NoHosts("no host of " + parts.target() + " takes calls"));
             return;
         }
-        Optional<HostChoice.Chosen> chosen = parts.choice().choose(hosts, tried);
+        Optional<HostPicker.Chosen> chosen = parts.choice().choose(hosts, tried);
         if (chosen.isEmpty()) {
             refuse(CallRejected.Reason.BREAKER, "all hosts of " + parts.target() + " fail, or are full");
             return;
@@ -175,7 +175,7 @@ final class GuardedCall<T> {
 
     // ------------------------------------------------------------ attempts
 
-    private void attempt(HostChoice.Chosen chosen) {
+    private void attempt(HostPicker.Chosen chosen) {
         TrackedHost host = chosen.host();
         tried.add(host);
         Duration share = share();
@@ -201,13 +201,13 @@ final class GuardedCall<T> {
 
     /** One attempt at one host; whatever becomes of it, its permit is given back, once. */
     private final class Attempt {
-        private final HostChoice.Chosen chosen;
+        private final HostPicker.Chosen chosen;
         private final Duration share;
         private final long sentNanos = parts.nanos().getAsLong();
         private final AtomicBoolean settled = new AtomicBoolean();
         private volatile @Nullable CompletionStage<T> stage;
 
-        Attempt(HostChoice.Chosen chosen, Duration share) {
+        Attempt(HostPicker.Chosen chosen, Duration share) {
             this.chosen = chosen;
             this.share = share;
         }

@@ -36,8 +36,8 @@ final class HostRoster {
     private final Locality here;
     private final CallerConfig config;
     private final LongSupplier nanos;
-    private final CallTally tally;
-    private final Optional<Outliers> outliers;
+    private final CallerCounters tally;
+    private final Optional<OutlierDetector> outliers;
     private final TierLatencies latencies;
     private final List<AtomicLong> turns =
             Stream.generate(AtomicLong::new).limit(HostSet.TIERS + 1L).toList();
@@ -49,21 +49,21 @@ final class HostRoster {
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, the oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
-    private final Refill refill;
+    private final RecoveryWindow refill;
     /** The newest list, where it is complete and came too soon after an outage to take hosts away. */
     private Optional<List<Instance>> doubted = Optional.empty();
 
     /** A host that was listed. */
     private record Gone(TrackedHost host, long atNanos) {}
 
-    HostRoster(CallerConfig config, LongSupplier nanos, CallTally tally) {
+    HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters tally) {
         this.here = config.spread().here();
         this.config = config;
         this.nanos = nanos;
         this.tally = tally;
-        this.refill = new Refill(config.spread().keepWhenEmpty());
+        this.refill = new RecoveryWindow(config.spread().keepWhenEmpty());
         this.latencies = new TierLatencies(nanos.getAsLong());
-        this.outliers = config.ejection().map(Outliers::new);
+        this.outliers = config.ejection().map(OutlierDetector::new);
     }
 
     HostSet hosts() {
@@ -166,7 +166,7 @@ final class HostRoster {
 
     private void breakerChanged(Instance instance, CircuitBreaker.State from, CircuitBreaker.State to) {
         if (to == CircuitBreaker.State.OPEN) {
-            tally.count(CallTally.Count.BREAKERS_OPENED);
+            tally.count(CallerCounters.Count.BREAKERS_OPENED);
         }
         log.info("breaker of {} {} -> {}", instance.address(), from, to);
         tally.tell(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
@@ -189,10 +189,10 @@ final class HostRoster {
         }
     }
 
-    private void compare(Outliers judge, EjectionConfig ejection, long now) {
+    private void compare(OutlierDetector judge, EjectionConfig ejection, long now) {
         boolean changed = false;
         List<TrackedHost> in = new ArrayList<>();
-        List<Outliers.Figures> records = new ArrayList<>();
+        List<OutlierDetector.Figures> records = new ArrayList<>();
         int out = 0;
         for (TrackedHost host : tracked.values()) {
             if (host.returns(now)) {
@@ -200,7 +200,7 @@ final class HostRoster {
                 tally.tell(new CallEvent.Returned(host.instance()));
                 changed = true;
             }
-            Outliers.Figures did = host.takeRecord();
+            OutlierDetector.Figures did = host.takeRecord();
             if (host.isEjected()) {
                 out++;
             } else {
@@ -213,7 +213,7 @@ final class HostRoster {
             TrackedHost host = in.get(place);
             if (found.contains(place)) {
                 Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
-                tally.count(CallTally.Count.EJECTIONS);
+                tally.count(CallerCounters.Count.EJECTIONS);
                 log.info("{} is left out for {}: {}", host.instance().address(), outFor, records.get(place));
                 tally.tell(new CallEvent.Ejected(host.instance(), outFor));
                 changed = true;

@@ -46,7 +46,7 @@ public final class InstanceWatch implements AutoCloseable {
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
     /** Guards itself, {@link #told} and {@link #waking}. */
-    private final HeardInstances heard = new HeardInstances();
+    private final InstanceListGuard heard = new InstanceListGuard();
 
     private Optional<List<Instance>> told = Optional.empty();
     private boolean waking;

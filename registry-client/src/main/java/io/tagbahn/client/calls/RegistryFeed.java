@@ -29,7 +29,7 @@ final class RegistryFeed implements HostFeed {
 
     private final RegistryClient registry;
     private final CallTarget target;
-    private final RefusalSpell refusals = new RefusalSpell();
+    private final WatchFailureLog refusals = new WatchFailureLog();
     private volatile boolean told;
     private @Nullable Watch watch;
 

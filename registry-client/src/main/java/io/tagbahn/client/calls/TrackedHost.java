@@ -29,7 +29,7 @@ final class TrackedHost {
     private static final int SPARED_MAX = 10_000;
 
     private final Optional<CircuitBreaker> breaker;
-    private final HostRoom room;
+    private final HostConcurrencyLimit room;
     private final TierLatencies latencies;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
@@ -71,7 +71,7 @@ final class TrackedHost {
         this.instance = instance;
         this.breaker = breaker;
         this.latencies = latencies;
-        this.room = new HostRoom(roomMost, nowNanos);
+        this.room = new HostConcurrencyLimit(roomMost, nowNanos);
         this.slowStartNanos = slowStart.toNanos();
         this.latency = new PeakEwma(0, nowNanos);
         this.restUntilNanos = nowNanos;
@@ -89,7 +89,7 @@ final class TrackedHost {
         return pending.get();
     }
 
-    HostRoom room() {
+    HostConcurrencyLimit room() {
         return room;
     }
 
@@ -281,10 +281,10 @@ final class TrackedHost {
     // ------------------------------------------------------------ comparing; by the roster
 
     /** What it did since this was asked last. */
-    synchronized Outliers.Figures takeRecord() {
+    synchronized OutlierDetector.Figures takeRecord() {
         int good = calls - failures;
-        Outliers.Figures taken =
-                new Outliers.Figures(calls, failures, distance, good == 0 ? 0 : (double) latencySumNanos / good);
+        OutlierDetector.Figures taken =
+                new OutlierDetector.Figures(calls, failures, distance, good == 0 ? 0 : (double) latencySumNanos / good);
         calls = 0;
         failures = 0;
         latencySumNanos = 0;

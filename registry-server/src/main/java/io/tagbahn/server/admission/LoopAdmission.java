@@ -111,7 +111,7 @@ public final class LoopAdmission {
      *
      * @param waited how long it has waited at most, in nanoseconds
      */
-    public Decision decide(Criticality criticality, long waited, long nowNanos) {
+    public AdmissionDecision decide(Criticality criticality, long waited, long nowNanos) {
         if (!begun) {
             begun = true;
             windowNanos = nowNanos;
@@ -125,14 +125,14 @@ public final class LoopAdmission {
         // A few calls that their own sender has kept waiting for seconds must not pass for an overload.
         waitedNanos += Math.min(waited, of.delayNanosMax);
         if (waited > of.delayNanosMax) {
-            return Decision.LATE;
+            return AdmissionDecision.LATE;
         }
         // Shares lag behind: a thread that has caught up would refuse calls, and then have nothing to do.
         if (waited >= of.targetNanos / CAUGHT_UP_PART && !passes(of.share)) {
-            return Decision.SHED;
+            return AdmissionDecision.SHED;
         }
         admitted++;
-        return Decision.ADMITTED;
+        return AdmissionDecision.ADMITTED;
     }
 
     /** Whether a call that was admitted and turns out to matter less than others of its kind may go on. */

@@ -3,7 +3,7 @@
  * Which calls a node takes on when more come than it can answer.
  *
  * <p>{@link io.tagbahn.server.admission.LoopAdmission} watches how long calls wait for the thread that serves them, {@link
- * io.tagbahn.server.admission.WaitingLimit} how long those take that wait for other nodes.
+ * AdaptiveConcurrencyLimit} how long those take that wait for other nodes.
  *
  * <p>Sources: Nichols, Jacobson, "Controlling Queue Delay" (ACM Queue 2012), for the signal, time spent waiting, and the
  * patience with short bursts; Zhou et al., "Overload Control for Scaling WeChat Microservices" (SoCC 2018), for shares by

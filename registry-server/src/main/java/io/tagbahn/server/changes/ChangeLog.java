@@ -26,7 +26,7 @@ final class ChangeLog {
     private static final int ENTRY_BYTES = 64;
 
     private final long epoch;
-    private final Keeping keeping;
+    private final Retention keeping;
     private final LongSupplier ticker;
     /** The changes from the oldest on; change {@code n} is at {@code n} modulo the length. */
     private String[] entries = {};
@@ -41,7 +41,7 @@ final class ChangeLog {
     private boolean isRead;
     private long readNanos;
 
-    ChangeLog(long epoch, Keeping keeping, LongSupplier ticker) {
+    ChangeLog(long epoch, Retention keeping, LongSupplier ticker) {
         this.epoch = epoch;
         this.keeping = keeping;
         this.ticker = ticker;

@@ -6,8 +6,8 @@ import io.tagbahn.peer.EntryList;
 import io.tagbahn.peer.LogPosition;
 import io.tagbahn.peer.LoggedChange;
 import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.server.changes.Changes;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,12 +28,12 @@ import java.util.function.BiFunction;
  */
 public final class CatalogReader {
 
-    private final ClusterState state;
-    private final Peers peers;
+    private final Ownership state;
+    private final Replicas peers;
     private final int charsMax;
 
     /** @param charsMax characters of entries after which no further node's changes are told at once */
-    CatalogReader(ClusterState state, Peers peers, int charsMax) {
+    CatalogReader(Ownership state, Replicas peers, int charsMax) {
         this.state = state;
         this.peers = peers;
         this.charsMax = charsMax;
@@ -66,11 +66,11 @@ public final class CatalogReader {
     public CompletionStage<Position> position(long deadlineNanos) {
         ClusterView view = state.view();
         ClusterView.Listed ring = view.listed().get(0);
-        return new Covering<>(
+        return new ScatterGather<>(
                         view,
                         peers,
                         replica -> replica.meaning()
-                                .changes(Changes.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
+                                .changes(ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
                         LoggedChanges::node,
                         error -> false)
                 .ask()
@@ -88,7 +88,7 @@ public final class CatalogReader {
                 });
     }
 
-    private static boolean isWhole(NodeView node, ClusterView.Listed ring) {
+    private static boolean isWhole(ReplicaStatus node, ClusterView.Listed ring) {
         return !node.holding() && node.whole().contains(ring.hash());
     }
 
@@ -147,7 +147,7 @@ public final class CatalogReader {
             }
             asked.put(node, question.apply(node, replica.get()));
         }
-        return Settled.all(new ArrayList<>(asked.values())).thenApply(done -> {
+        return Futures.all(new ArrayList<>(asked.values())).thenApply(done -> {
             Map<String, A> answers = new LinkedHashMap<>();
             for (Map.Entry<String, CompletionStage<A>> node : asked.entrySet()) {
                 CompletableFuture<A> answer = node.getValue().toCompletableFuture();
@@ -172,7 +172,7 @@ public final class CatalogReader {
                         position,
                         (node, replica) -> replica.meaning()
                                 .changes(
-                                        Changes.Log.ENTRIES,
+                                        ChangeLogs.Log.ENTRIES,
                                         Optional.ofNullable(position.nodes().get(node)),
                                         limit,
                                         Duration.ZERO,

@@ -4,7 +4,7 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.peer.LogPosition;
 import io.tagbahn.peer.LoggedChange;
 import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.server.changes.Changes;
+import io.tagbahn.server.changes.ChangeLogs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,10 +35,10 @@ public final class ChangeFeed implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int CHANGES_MAX = 10_000;
 
-    private final ClusterState state;
-    private final Peers peers;
+    private final Ownership state;
+    private final Replicas peers;
     private final Duration peerTimeout;
-    private final Timer timer;
+    private final Scheduler timer;
     private final LongSupplier ticker;
     private final Listener listener;
     /** The nodes that are read; guarded by this. */
@@ -50,10 +50,10 @@ public final class ChangeFeed implements AutoCloseable {
     private boolean closed;
 
     ChangeFeed(
-            ClusterState state,
-            Peers peers,
+            Ownership state,
+            Replicas peers,
             Duration peerTimeout,
-            Timer timer,
+            Scheduler timer,
             LongSupplier ticker,
             Listener listener) {
         this.state = state;
@@ -139,7 +139,7 @@ public final class ChangeFeed implements AutoCloseable {
             Optional<LogPosition> since = Optional.ofNullable(position);
             replica.get()
                     .meaning()
-                    .changes(Changes.Log.TOUCHES, since, CHANGES_MAX, WAIT, deadlineNanos)
+                    .changes(ChangeLogs.Log.TOUCHES, since, CHANGES_MAX, WAIT, deadlineNanos)
                     .whenComplete((changes, error) -> {
                         if (error == null) {
                             take(since.isEmpty(), changes);

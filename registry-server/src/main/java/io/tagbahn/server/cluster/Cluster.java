@@ -8,12 +8,12 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.peer.Change;
 import io.tagbahn.peer.OntologyHead;
-import io.tagbahn.peer.Place;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.admission.QuotaTerms;
 import io.tagbahn.server.health.HealthChecks;
-import io.tagbahn.server.health.HealthFigures;
-import io.tagbahn.server.health.HealthTerms;
+import io.tagbahn.server.health.HealthLimits;
+import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.replication.Hints;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,22 +44,22 @@ public final class Cluster implements AutoCloseable {
 
     private final ClusterConfig config;
     private final Membership membership;
-    private final LocalReplica replica;
-    private final Timer timer;
+    private final LocalStore replica;
+    private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
-    private final ClusterState state;
-    private final LocalPeer own;
-    private final Peers peers;
+    private final Ownership state;
+    private final InProcessReplica own;
+    private final Replicas peers;
     private final Hints hints;
-    private final Coordinator coordinator;
-    private final RepairRounds repairs;
-    private final Meaning meaning;
-    private final OntologySpread spread;
-    private volatile @Nullable HealthKeeper health;
-    private final AnswerTimes times = new AnswerTimes();
-    private final HotEntries hot;
-    private volatile @Nullable TokenSpread tokenSpread;
+    private final WriteCoordinator coordinator;
+    private final AntiEntropySchedule repairs;
+    private final InferenceEngine meaning;
+    private final OntologyReplicator spread;
+    private volatile @Nullable HealthChecker health;
+    private final HedgeDelay times = new HedgeDelay();
+    private final HotKeys hot;
+    private volatile @Nullable TokenReplicator tokenSpread;
     private volatile boolean closed;
 
     /**
@@ -72,10 +72,10 @@ public final class Cluster implements AutoCloseable {
             String self,
             ClusterConfig config,
             Membership membership,
-            LocalReplica replica,
-            Meaning meaning,
+            LocalStore replica,
+            InferenceEngine meaning,
             Function<ClusterMember, Replica> connect,
-            Timer timer,
+            Scheduler timer,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
@@ -85,40 +85,40 @@ public final class Cluster implements AutoCloseable {
         this.timer = timer;
         this.ticker = ticker;
         this.random = random;
-        this.hot = new HotEntries(config.hotPerSecond());
+        this.hot = new HotKeys(config.hotPerSecond());
         this.hints = new Hints(ClusterConfig.HINTS_PER_NODE_MAX, ClusterConfig.HINTS_KEPT.toNanos());
-        this.state = new ClusterState(self, membership, config, replica, timer, ticker);
+        this.state = new Ownership(self, membership, config, replica, timer, ticker);
         this.meaning = meaning;
         meaning.wakeBy(timer);
-        this.spread = new OntologySpread(meaning.shelf(), state, config, timer, ticker, random);
-        this.own = new LocalPeer(
+        this.spread = new OntologyReplicator(meaning.shelf(), state, config, timer, ticker, random);
+        this.own = new InProcessReplica(
                 self,
                 replica,
                 state,
-                new LocalMeaning(meaning, replica, state, spread, timer, ticker),
+                new LocalMatcher(meaning, replica, state, spread, timer, ticker),
                 config.copyBytesMax());
-        this.peers = new Peers(own, connect);
-        Copying copying = new Copying(config.copyBytesMax());
+        this.peers = new Replicas(own, connect);
+        CopyTransfer copying = new CopyTransfer(config.copyBytesMax());
         this.coordinator =
-                new Coordinator(replica, state, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
-        this.repairs = new RepairRounds(
-                new Repairer(state, replica, peers, copying, ticker), config.repairInterval(), timer, random);
+                new WriteCoordinator(replica, state, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
+        this.repairs = new AntiEntropySchedule(
+                new AntiEntropy(state, replica, peers, copying, ticker), config.repairInterval(), timer, random);
         state.onReunion(repairs::reunited);
     }
 
     public void start() {
-        LeaseEnds ends = new LeaseEnds(replica, state, peers, hints, config.peerTimeout(), ticker);
+        LeaseExpiry ends = new LeaseExpiry(replica, state, peers, hints, config.peerTimeout(), ticker);
         replica.onExpiry(ends::accept);
         state.start(
                 peers,
-                new Filler(state, replica, peers, timer, ticker, random),
+                new StateTransfer(state, replica, peers, timer, ticker, random),
                 () -> spread.isReady() && knowsTokens());
         spread.start(peers);
-        TokenSpread shared = tokenSpread;
+        TokenReplicator shared = tokenSpread;
         if (shared != null) {
             shared.start();
         }
-        HealthKeeper keeper = health;
+        HealthChecker keeper = health;
         if (keeper != null) {
             keeper.start();
         }
@@ -135,8 +135,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Has tokens hold at all nodes; once, before it starts. */
-    public TokenSpread share(Tokens tokens) {
-        TokenSpread shared = new TokenSpread(tokens, state, peers, config.peerTimeout(), timer, ticker, random);
+    public TokenReplicator share(TokenTable tokens) {
+        TokenReplicator shared = new TokenReplicator(tokens, state, peers, config.peerTimeout(), timer, ticker, random);
         own.share(tokens);
         tokenSpread = shared;
         return shared;
@@ -147,28 +147,28 @@ public final class Cluster implements AutoCloseable {
      *
      * @param prober makes the checks; it is closed by whoever made it
      */
-    public void check(HealthTerms terms, Prober prober) {
-        Telling telling = new Telling(state::view, peers, hints, config.peerTimeout(), ticker);
+    public void check(HealthLimits terms, Prober prober) {
+        WriteFanOut telling = new WriteFanOut(state::view, peers, hints, config.peerTimeout(), ticker);
         HealthChecks checks = new HealthChecks(terms, random, ticker.getAsLong());
-        HealthKeeper keeper =
-                new HealthKeeper(checks, prober, replica, state, peers, telling, config.peerTimeout(), timer, ticker);
+        HealthChecker keeper =
+                new HealthChecker(checks, prober, replica, state, peers, telling, config.peerTimeout(), timer, ticker);
         own.check(keeper);
         health = keeper;
     }
 
     /** What this node has done for the checks of instances; absent where it does nothing. */
-    public Optional<HealthFigures> health() {
-        return Optional.ofNullable(health).map(HealthKeeper::figures);
+    public Optional<HealthStats> health() {
+        return Optional.ofNullable(health).map(HealthChecker::figures);
     }
 
     private boolean knowsTokens() {
-        TokenSpread shared = tokenSpread;
+        TokenReplicator shared = tokenSpread;
         return shared == null || shared.isReady();
     }
 
-    public ClusterFigures figures() {
+    public ClusterStats figures() {
         ClusterView view = view();
-        return new ClusterFigures(
+        return new ClusterStats(
                 view.nextRing().share(view.self()),
                 view.nextRing().members().size(),
                 !view.isStable(),
@@ -198,14 +198,14 @@ public final class Cluster implements AutoCloseable {
         return view().isAlone() && !state.isUnsure();
     }
 
-    public Coordinator coordinator() {
+    public WriteCoordinator coordinator() {
         return coordinator;
     }
 
     // ------------------------------------------------------------ reads
 
     /** What is registered under entries in canonical spelling. */
-    public CompletionStage<FoundEntries> find(List<String> entries, long deadlineNanos) {
+    public CompletionStage<LookupResult> find(List<String> entries, long deadlineNanos) {
         return find(entries, Set.of(), deadlineNanos);
     }
 
@@ -214,7 +214,7 @@ public final class Cluster implements AutoCloseable {
      *
      * @param preferred the nodes that are asked rather than others that are nearer, where they are owners
      */
-    public CompletionStage<FoundEntries> find(List<String> entries, Set<String> preferred, long deadlineNanos) {
+    public CompletionStage<LookupResult> find(List<String> entries, Set<String> preferred, long deadlineNanos) {
         ClusterView asked = view();
         return find(entries, preferred, asked, deadlineNanos).thenCompose(found -> {
             ClusterView now = view();
@@ -225,18 +225,18 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
-    private CompletionStage<FoundEntries> find(
+    private CompletionStage<LookupResult> find(
             List<String> entries, Set<String> preferred, ClusterView asked, long deadlineNanos) {
-        return Lookup.of(entries, preferred, asked, peers, timer, times, hot, ticker, deadlineNanos);
+        return HedgedLookup.of(entries, preferred, asked, peers, timer, times, hot, ticker, deadlineNanos);
     }
 
     /** Entries in order, behind one of them, at most so many. */
     public CompletionStage<EntryPage> list(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        return new Listing(view(), peers, prefix, after, limit, deadlineNanos).page();
+        return new EntryListing(view(), peers, prefix, after, limit, deadlineNanos).page();
     }
 
     /** Records of registrations, in the order of their buckets and ids, at most so many, from a place on. */
-    public CompletionStage<RecordList> records(Place from, int limit, long deadlineNanos) {
+    public CompletionStage<RecordList> records(ScanCursor from, int limit, long deadlineNanos) {
         return new RecordReader(state, peers).page(from, limit, deadlineNanos);
     }
 
@@ -246,7 +246,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The tags that answer a question by meaning, and who carries them. */
-    public CompletionStage<FoundMatches> match(MatchQuery query, long deadlineNanos) {
+    public CompletionStage<SemanticLookupResult> match(MatchQuery query, long deadlineNanos) {
         return new SemanticLookup(query, meaning, state, peers, timer, ticker, deadlineNanos).find();
     }
 
@@ -263,7 +263,7 @@ public final class Cluster implements AutoCloseable {
     // ------------------------------------------------------------ ontologies
 
     /** What this node knows of meaning. */
-    public Meaning meaning() {
+    public InferenceEngine meaning() {
         return meaning;
     }
 
@@ -304,21 +304,21 @@ public final class Cluster implements AutoCloseable {
             peer.hello(untilNanos).thenAccept(there -> sendHints(peer));
             return;
         }
-        List<Change> changes = hints.take(peer.id(), Copying.CHANGES_MAX, config.copyBytesMax(), nowNanos);
+        List<Change> changes = hints.take(peer.id(), CopyTransfer.CHANGES_MAX, config.copyBytesMax(), nowNanos);
         if (changes.isEmpty()) {
             return;
         }
         peer.apply(changes, untilNanos).whenComplete((applied, error) -> {
             if (error == null) {
                 sendHints(peer);
-            } else if (isWorthAgain(Settled.cause(error))) {
+            } else if (isWorthAgain(Futures.cause(error))) {
                 changes.forEach(change -> hints.add(peer.id(), change, nowNanos));
             } else if (!closed) {
                 log.warn(
                         "node {} can't be told of {} changes: {}",
                         peer.id(),
                         changes.size(),
-                        Settled.cause(error).toString());
+                        Futures.cause(error).toString());
             }
         });
     }
@@ -351,13 +351,13 @@ public final class Cluster implements AutoCloseable {
     }
 
     void beginLeaving() {
-        membership.announce(Stage.LEAVING);
+        membership.announce(NodeStage.LEAVING);
     }
 
     /** Whether all others hold what this node leaves to them. */
     CompletionStage<Boolean> othersHaveTakenOver(long endNanos) {
         ClusterView view = view();
-        if (view.reachable().values().stream().allMatch(member -> member.stage() == Stage.LEAVING)) {
+        if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
             return CompletableFuture.completedFuture(true); // nobody is left who could
         }
         if (view.nextRing().member(view.self()).isPresent()) {
@@ -379,7 +379,7 @@ public final class Cluster implements AutoCloseable {
                         }
                     }));
         }
-        return Settled.all(asked).thenApply(done -> all.get());
+        return Futures.all(asked).thenApply(done -> all.get());
     }
 
     private static boolean pause() {
@@ -398,14 +398,14 @@ public final class Cluster implements AutoCloseable {
         closed = true;
         coordinator.close();
         repairs.close();
-        HealthKeeper keeper = health;
+        HealthChecker keeper = health;
         if (keeper != null) {
             keeper.close();
         }
         state.close();
         meaning.changes().close();
         spread.close();
-        TokenSpread shared = tokenSpread;
+        TokenReplicator shared = tokenSpread;
         if (shared != null) {
             shared.close();
         }

@@ -21,7 +21,7 @@ public record ClusterMember(
         HostPort peerAddress,
         Locality locality,
         int weight,
-        Stage stage,
+        NodeStage stage,
         MemberState state,
         long incarnation) {
 
@@ -30,7 +30,7 @@ public record ClusterMember(
         return state != MemberState.DEAD && state != MemberState.LEFT;
     }
 
-    public ClusterMember withStage(Stage newStage) {
+    public ClusterMember withStage(NodeStage newStage) {
         return new ClusterMember(id, address, peerAddress, locality, weight, newStage, state, incarnation);
     }
 

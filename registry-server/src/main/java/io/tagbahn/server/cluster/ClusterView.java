@@ -5,8 +5,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.replication.Digests;
+import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.Owners;
-import io.tagbahn.server.replication.Shares;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.Ring;
 import io.tagbahn.server.ring.RingMember;
@@ -111,14 +111,14 @@ public final class ClusterView {
         this.reachable = new LinkedHashMap<>();
         List<RingMember> onNext = new ArrayList<>();
         List<RingMember> onRead = new ArrayList<>();
-        boolean filling = all.stream().anyMatch(member -> member.isReachable() && member.stage() == Stage.JOINING);
+        boolean filling = all.stream().anyMatch(member -> member.isReachable() && member.stage() == NodeStage.JOINING);
         for (ClusterMember member : all) {
             if (member.isReachable()) {
                 reachable.put(member.id(), member);
-                if (member.stage() != Stage.LEAVING) {
+                if (member.stage() != NodeStage.LEAVING) {
                     onNext.add(member.onRing());
                 }
-                if (member.stage() != Stage.JOINING && !(filling && member.stage() == Stage.FILLED)) {
+                if (member.stage() != NodeStage.JOINING && !(filling && member.stage() == NodeStage.FILLED)) {
                     onRead.add(member.onRing());
                 }
             }
@@ -257,22 +257,22 @@ public final class ClusterView {
     /** Whether a member has not been filled yet with what it should hold. */
     boolean isJoining(String node) {
         ClusterMember member = reachable.get(node);
-        return member != null && member.stage() == Stage.JOINING;
+        return member != null && member.stage() == NodeStage.JOINING;
     }
 
     /** Who should hold what once all is as it should be. */
-    Shares shares() {
+    ExpectedCopies shares() {
         return digests.shares();
     }
 
     /** Who should hold what for reads and writes to find it now. */
-    Shares presentShares() {
+    ExpectedCopies presentShares() {
         return sharesBy(this::presentHomes, this::presentOwners);
     }
 
-    private static Shares sharesBy(
+    private static ExpectedCopies sharesBy(
             Function<InstanceId, Collection<String>> homes, Function<String, Collection<String>> owners) {
-        return new Shares(new Owners() {
+        return new ExpectedCopies(new Owners() {
             @Override
             public Collection<String> homes(InstanceId id) {
                 return homes.apply(id);

@@ -3,13 +3,13 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.peer.Place;
-import io.tagbahn.server.replication.Batches;
-import io.tagbahn.server.replication.Shares;
+import io.tagbahn.peer.CopyPage;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.store.Buckets;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.Tombstone;
@@ -43,9 +43,9 @@ final class CopyPages {
      * @param asker the node that should hold it
      * @param bytesMax of all copies in one message
      */
-    record Asked(String self, String asker, NodeView node, ClusterView view, Shares shares, int bytesMax) {
+    record Asked(String self, String asker, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
 
-        private Optional<Change> copy(Held held) {
+        private Optional<Change> copy(InstanceSnapshot held) {
             boolean home = held.home() && view.homes(held.id()).contains(self);
             return shares.copyFor(asker, held, home, view::ownsForWrites);
         }
@@ -58,22 +58,22 @@ final class CopyPages {
     }
 
     /** All that the asker should hold, from a place on. */
-    static Copies page(Asked asked, Place from, RegistrationStore store, Now now) {
+    static CopyPage page(Asked asked, ScanCursor from, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).from(from);
     }
 
     /** What the asker should hold of these; where the answer ends early, it says behind which of them. */
-    static Copies of(Asked asked, List<InstanceId> ids, RegistrationStore store, Now now) {
+    static CopyPage of(Asked asked, List<InstanceId> ids, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).of(ids);
     }
 
-    private Copies from(Place place) {
+    private CopyPage from(ScanCursor place) {
         Optional<InstanceId> after = place.after();
         for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
             if (isFull()) {
-                return answer(Optional.of(new Place(bucket, after)));
+                return answer(Optional.of(new ScanCursor(bucket, after)));
             }
-            Optional<Place> stop = bucket(bucket, after);
+            Optional<ScanCursor> stop = bucket(bucket, after);
             if (stop.isPresent()) {
                 return answer(stop);
             }
@@ -83,7 +83,7 @@ final class CopyPages {
     }
 
     /** Where it stopped in this bucket, if it did. */
-    private Optional<Place> bucket(int bucket, Optional<InstanceId> after) {
+    private Optional<ScanCursor> bucket(int bucket, Optional<InstanceId> after) {
         int before = changes.size();
         looks++;
         if (after.isEmpty()) {
@@ -111,18 +111,18 @@ final class CopyPages {
             // Those that are gone come again with the bucket.
             changes.subList(before, changes.size()).clear();
         }
-        return Optional.of(new Place(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
+        return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
     }
 
-    private Copies of(List<InstanceId> ids) {
+    private CopyPage of(List<InstanceId> ids) {
         Optional<InstanceId> last = Optional.empty();
         for (InstanceId id : ids) {
-            Optional<Held> held = store.held(id, now);
+            Optional<InstanceSnapshot> held = store.held(id, now);
             Optional<Change> copy = held.isPresent()
                     ? asked.copy(held.get())
                     : store.deregistered(id, now).map(Tombstone::removal);
             if (last.isPresent() && (isFull() || !take(copy, changes.isEmpty()))) {
-                return answer(last.map(behind -> new Place(Buckets.of(behind), Optional.of(behind))));
+                return answer(last.map(behind -> new ScanCursor(Buckets.of(behind), Optional.of(behind))));
             }
             if (last.isEmpty()) {
                 take(copy, true);
@@ -145,7 +145,7 @@ final class CopyPages {
         if (copy.isEmpty()) {
             return true;
         }
-        boolean fits = whateverItTakes || bytes + Batches.bytesOf(copy.get()) <= asked.bytesMax();
+        boolean fits = whateverItTakes || bytes + BatchLimits.bytesOf(copy.get()) <= asked.bytesMax();
         if (fits) {
             add(copy.get());
         }
@@ -154,10 +154,10 @@ final class CopyPages {
 
     private void add(Change change) {
         changes.add(change);
-        bytes += Batches.bytesOf(change);
+        bytes += BatchLimits.bytesOf(change);
     }
 
-    private Copies answer(Optional<Place> next) {
-        return new Copies(asked.node(), changes, next);
+    private CopyPage answer(Optional<ScanCursor> next) {
+        return new CopyPage(asked.node(), changes, next);
     }
 }

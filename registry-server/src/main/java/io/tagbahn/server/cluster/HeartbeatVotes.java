@@ -4,7 +4,7 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.peer.Renewed;
+import io.tagbahn.peer.RenewResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ final class HeartbeatVotes {
     /** Instances that one home has and another lacks. */
     record Repair(String from, String to, List<InstanceId> ids) {}
 
-    synchronized void count(String home, List<LeaseRef> asked, Renewed said) {
+    synchronized void count(String home, List<LeaseRef> asked, RenewResponse said) {
         Set<LeaseRef> unknown = Set.copyOf(said.result().unknown());
         Set<LeaseRef> superseded = Set.copyOf(said.result().superseded());
         for (LeaseRef lease : asked) {

@@ -26,7 +26,7 @@ public interface Membership extends AutoCloseable {
     }
 
     /** Tells the others how far this node takes part; {@link #members()} says so from then on. */
-    void announce(Stage stage);
+    void announce(NodeStage stage);
 
     /** A call to a member could not be made, or its connection was lost: it may be gone. */
     default void lost(String id) {
@@ -42,7 +42,7 @@ public interface Membership extends AutoCloseable {
         return new Membership() {
             @Override
             public List<ClusterMember> members() {
-                return List.of(self.withStage(Stage.READY));
+                return List.of(self.withStage(NodeStage.READY));
             }
 
             @Override
@@ -51,7 +51,7 @@ public interface Membership extends AutoCloseable {
             }
 
             @Override
-            public void announce(Stage stage) {
+            public void announce(NodeStage stage) {
                 // Nobody is there to hear it.
             }
 

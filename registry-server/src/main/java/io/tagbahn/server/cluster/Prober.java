@@ -2,7 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.Instance;
-import io.tagbahn.server.health.Finding;
+import io.tagbahn.server.health.ProbeResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -14,10 +14,10 @@ public interface Prober {
      * Makes the check that the instance has, once, and within its time-out; looking up a host name may take as long
      * again. Never blocks; the stage never fails and completes on any thread.
      */
-    CompletionStage<Finding> probe(Instance instance);
+    CompletionStage<ProbeResult> probe(Instance instance);
 
     /** That of a node that checks nothing, and still has to end what was found before. */
     static Prober off() {
-        return instance -> CompletableFuture.completedFuture(Finding.notAllowed("this node checks nothing"));
+        return instance -> CompletableFuture.completedFuture(ProbeResult.notAllowed("this node checks nothing"));
     }
 }

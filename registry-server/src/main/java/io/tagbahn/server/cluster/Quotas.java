@@ -32,13 +32,13 @@ public final class Quotas {
     private final QuotaTerms terms;
     private final CallerQuotas shares;
     private final QuotaAccounts accounts;
-    private final ClusterState state;
-    private final Peers peers;
-    private final Timer timer;
+    private final Ownership state;
+    private final Replicas peers;
+    private final Scheduler timer;
     private final LongSupplier ticker;
     private volatile boolean closed;
 
-    Quotas(QuotaTerms terms, ClusterState state, Peers peers, Timer timer, LongSupplier ticker) {
+    Quotas(QuotaTerms terms, Ownership state, Replicas peers, Scheduler timer, LongSupplier ticker) {
         this.terms = terms;
         this.shares = new CallerQuotas(terms);
         this.accounts = new QuotaAccounts(terms);

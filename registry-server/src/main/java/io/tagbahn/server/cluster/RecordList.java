@@ -2,7 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Place;
+import io.tagbahn.peer.ScanCursor;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param next where to read on; absent at the end
  * @param degraded whether some may be missing or past their end
  */
-public record RecordList(List<Change.RecordCopy> records, Optional<Place> next, boolean degraded) {
+public record RecordList(List<Change.RecordCopy> records, Optional<ScanCursor> next, boolean degraded) {
 
     public RecordList {
         records = List.copyOf(records);

@@ -3,13 +3,13 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.peer.Place;
-import io.tagbahn.server.replication.Batches;
-import io.tagbahn.server.replication.Shares;
+import io.tagbahn.peer.CopyPage;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.store.Buckets;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
 import java.util.ArrayList;
@@ -52,24 +52,24 @@ final class RecordPage {
         this.bytesMax = bytesMax;
     }
 
-    Copies from(Place place, NodeView node, RegistrationStore store, Now now) {
+    CopyPage from(ScanCursor place, ReplicaStatus node, RegistrationStore store, Now now) {
         last = place.after();
         for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
             store.visitHeld(bucket, last, now, this::take);
             if (full) {
-                return new Copies(node, records, Optional.of(new Place(bucket, last)));
+                return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
             }
             last = Optional.empty();
             looks++;
         }
-        return new Copies(node, records, Optional.empty());
+        return new CopyPage(node, records, Optional.empty());
     }
 
-    private boolean take(Held held) {
+    private boolean take(InstanceSnapshot held) {
         full = records.size() >= limit || looks >= LOOKS_MAX;
         if (!full && held.home() && answersFor(held.id())) {
-            Change.RecordCopy record = Shares.record(held);
-            long more = Batches.bytesOf(record);
+            Change.RecordCopy record = ExpectedCopies.record(held);
+            long more = BatchLimits.bytesOf(record);
             full = !records.isEmpty() && bytes + more > bytesMax;
             if (!full) {
                 bytes += more;

@@ -4,8 +4,8 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Place;
+import io.tagbahn.peer.CopyPage;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.server.store.Buckets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,25 +28,25 @@ final class RecordReader {
                     (Change.RecordCopy record) -> Buckets.of(record.id()))
             .thenComparing(Change::id);
 
-    private final ClusterState state;
-    private final Peers peers;
+    private final Ownership state;
+    private final Replicas peers;
 
-    RecordReader(ClusterState state, Peers peers) {
+    RecordReader(Ownership state, Replicas peers) {
         this.state = state;
         this.peers = peers;
     }
 
     /** A page from a place on; fails with {@link NotReady} where nobody can be reached. */
-    CompletionStage<RecordList> page(Place from, int limit, long deadlineNanos) {
+    CompletionStage<RecordList> page(ScanCursor from, int limit, long deadlineNanos) {
         return page(from, limit, Set.of(), deadlineNanos);
     }
 
-    private CompletionStage<RecordList> page(Place from, int limit, Set<String> failed, long deadlineNanos) {
+    private CompletionStage<RecordList> page(ScanCursor from, int limit, Set<String> failed, long deadlineNanos) {
         ClusterView view = state.view();
         Set<String> among = new LinkedHashSet<>(view.reachable().keySet());
         among.removeIf(node -> view.isJoining(node) && !node.equals(view.self()));
         among.removeAll(failed);
-        Map<String, Copies> answers = new ConcurrentHashMap<>();
+        Map<String, CopyPage> answers = new ConcurrentHashMap<>();
         Set<String> lost = ConcurrentHashMap.newKeySet();
         List<CompletionStage<?>> asked = new ArrayList<>();
         for (String node : among) {
@@ -68,7 +68,7 @@ final class RecordReader {
         if (asked.isEmpty()) {
             return CompletableFuture.failedFuture(CatalogReader.incomplete());
         }
-        return Settled.all(asked).thenCompose(done -> {
+        return Futures.all(asked).thenCompose(done -> {
             if (!lost.isEmpty()) {
                 // Others are homes of what these were to answer for.
                 Set<String> out = new HashSet<>(failed);
@@ -79,10 +79,10 @@ final class RecordReader {
         });
     }
 
-    private static RecordList merged(ClusterView view, Map<String, Copies> answers, int limit, int failed) {
+    private static RecordList merged(ClusterView view, Map<String, CopyPage> answers, int limit, int failed) {
         boolean degraded = failed >= view.homesWanted();
-        Optional<Place> end = Optional.empty();
-        for (Copies copies : answers.values()) {
+        Optional<ScanCursor> end = Optional.empty();
+        for (CopyPage copies : answers.values()) {
             degraded |= copies.node().holding()
                     || copies.node().ring() != view.hash()
                     || !copies.node().filled();
@@ -92,7 +92,7 @@ final class RecordReader {
             }
         }
         Map<InstanceId, Change.RecordCopy> byId = new HashMap<>();
-        for (Copies copies : answers.values()) {
+        for (CopyPage copies : answers.values()) {
             for (Change change : copies.changes()) {
                 if (change instanceof Change.RecordCopy record && (end.isEmpty() || isUpTo(record, end.get()))) {
                     byId.merge(record.id(), record, RecordReader::newer);
@@ -104,12 +104,12 @@ final class RecordReader {
         if (records.size() > limit) {
             records = records.subList(0, limit);
             InstanceId last = records.get(limit - 1).id();
-            end = Optional.of(new Place(Buckets.of(last), Optional.of(last)));
+            end = Optional.of(new ScanCursor(Buckets.of(last), Optional.of(last)));
         }
         return new RecordList(records, end, degraded);
     }
 
-    private static boolean isBefore(Place one, Place other) {
+    private static boolean isBefore(ScanCursor one, ScanCursor other) {
         if (one.bucket() != other.bucket()) {
             return one.bucket() < other.bucket();
         }
@@ -119,7 +119,7 @@ final class RecordReader {
         return one.after().get().compareTo(other.after().get()) < 0;
     }
 
-    private static boolean isUpTo(Change.RecordCopy record, Place end) {
+    private static boolean isUpTo(Change.RecordCopy record, ScanCursor end) {
         int bucket = Buckets.of(record.id());
         return bucket != end.bucket()
                 ? bucket < end.bucket()
@@ -140,16 +140,16 @@ final class RecordReader {
      */
     CompletionStage<Optional<Change.RecordCopy>> of(InstanceId id, long deadlineNanos) {
         ClusterView view = state.view();
-        List<CompletionStage<Copies>> asked = new ArrayList<>();
+        List<CompletionStage<CopyPage>> asked = new ArrayList<>();
         for (String home : view.homes(id)) {
             peers.get(home, view).ifPresent(replica -> asked.add(replica.copiesOf(home, List.of(id), deadlineNanos)));
         }
-        return Settled.all(asked).thenApply(done -> {
+        return Futures.all(asked).thenApply(done -> {
             Optional<Change.RecordCopy> newest = Optional.empty();
             long goneUpTo = 0;
             int silent = 0;
-            for (CompletionStage<Copies> stage : asked) {
-                CompletableFuture<Copies> answer = stage.toCompletableFuture();
+            for (CompletionStage<CopyPage> stage : asked) {
+                CompletableFuture<CopyPage> answer = stage.toCompletableFuture();
                 if (answer.isCompletedExceptionally()) {
                     silent++;
                     continue;

@@ -3,21 +3,21 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.peer.Applied;
+import io.tagbahn.peer.ApplyResponse;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Compared;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Decided;
-import io.tagbahn.peer.Decision;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.CompareResponse;
+import io.tagbahn.peer.CopyPage;
 import io.tagbahn.peer.EntryList;
-import io.tagbahn.peer.LeasesLeft;
-import io.tagbahn.peer.Looked;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.peer.Place;
-import io.tagbahn.peer.Renewed;
+import io.tagbahn.peer.LeaseTtlResponse;
+import io.tagbahn.peer.LookupResponse;
+import io.tagbahn.peer.RenewResponse;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.peer.TokenPage;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.peer.WriteRequest;
+import io.tagbahn.peer.WriteResponse;
+import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,18 +38,18 @@ public interface Replica {
     /** Whether it has failed to answer lately, so that calls to it are better not waited for. */
     boolean isStalled();
 
-    CompletionStage<NodeView> hello(long deadlineNanos);
+    CompletionStage<ReplicaStatus> hello(long deadlineNanos);
 
     /** Decides as a home of the instance, and changes what is held here; the others have to be told by the caller. */
-    CompletionStage<Decided> decide(Decision decision, long deadlineNanos);
+    CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos);
 
     /** Takes in changes, each by itself. */
-    CompletionStage<Applied> apply(List<Change> changes, long deadlineNanos);
+    CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos);
 
-    CompletionStage<Renewed> renew(List<LeaseRef> leases, long deadlineNanos);
+    CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos);
 
     /** What is left of leases that are about to be ended elsewhere. */
-    CompletionStage<LeasesLeft> leases(List<LeaseRef> leases, long deadlineNanos);
+    CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos);
 
     /** Draws on the accounts of callers that the node keeps: what is wanted of each, or less. */
     CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos);
@@ -65,9 +65,9 @@ public interface Replica {
     CompletionStage<Void> tokensChanged(List<String> tokens, long deadlineNanos);
 
     /** Has the node check an instance once, as its own record of that says. */
-    CompletionStage<Checked> check(InstanceId id, long deadlineNanos);
+    CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos);
 
-    CompletionStage<Looked<Peer>> lookup(List<String> entries, long deadlineNanos);
+    CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos);
 
     /** Entries in order, behind one of them, at most so many; those alone that the node holds for being their owner. */
     CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos);
@@ -76,17 +76,17 @@ public interface Replica {
      * Records in the order of their buckets and ids, a page at a time: those of which the node is the first home among
      * these nodes.
      */
-    CompletionStage<Copies> registrations(Place place, Set<String> among, int limit, long deadlineNanos);
+    CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos);
 
     /** What a node should hold, as far as it is held here, a page at a time. */
-    CompletionStage<Copies> copies(String asker, Place place, long deadlineNanos);
+    CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos);
 
     /** What some node should hold of these instances, as far as it is held here. */
-    CompletionStage<Copies> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);
+    CompletionStage<CopyPage> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);
 
     /** Where what is held here of instances differs from what should be: of those whose home of this rank asks. */
-    CompletionStage<Compared> compare(String asker, int rank, long[] buckets, long deadlineNanos);
+    CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos);
 
     /** The same node, as to what tags mean. */
-    MeaningReplica meaning();
+    InferencePeer meaning();
 }

@@ -5,10 +5,10 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Overloaded;
-import io.tagbahn.peer.MatchQuestion;
-import io.tagbahn.peer.Matched;
+import io.tagbahn.peer.MatchRequest;
+import io.tagbahn.peer.MatchResponse;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,24 +39,24 @@ final class SemanticLookup {
 
     private static final int DIAGNOSTICS_MAX = 20;
 
-    private static final Comparator<FoundMatches.Found> BEST_FIRST =
-            Comparator.comparing(FoundMatches.Found::match, Match.BEST_FIRST);
+    private static final Comparator<SemanticLookupResult.Found> BEST_FIRST =
+            Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
 
     private final MatchQuery query;
-    private final Meaning meaning;
-    private final ClusterState state;
-    private final Peers peers;
-    private final Timer timer;
+    private final InferenceEngine meaning;
+    private final Ownership state;
+    private final Replicas peers;
+    private final Scheduler timer;
     private final LongSupplier ticker;
     private final long deadlineNanos;
     private final long patientUntilNanos;
 
     SemanticLookup(
             MatchQuery query,
-            Meaning meaning,
-            ClusterState state,
-            Peers peers,
-            Timer timer,
+            InferenceEngine meaning,
+            Ownership state,
+            Replicas peers,
+            Scheduler timer,
             LongSupplier ticker,
             long deadlineNanos) {
         this.query = query;
@@ -70,22 +70,22 @@ final class SemanticLookup {
         this.patientUntilNanos = nowNanos + Math.min(DIFFERING_MAX.toNanos(), (deadlineNanos - nowNanos) / 2);
     }
 
-    CompletionStage<FoundMatches> find() {
+    CompletionStage<SemanticLookupResult> find() {
         String version = meaning.closure().version();
         return ask(version).thenCompose(answers -> {
-            Collection<Matched<Peer>> all = answers.byNode().values();
+            Collection<MatchResponse<InstanceView>> all = answers.byNode().values();
             if (all.stream().allMatch(answer -> answer.ontologyVersion().equals(version))) {
                 return CompletableFuture.completedFuture(merged(answers, version, false));
             }
             if (ticker.getAsLong() - patientUntilNanos < 0) {
-                CompletableFuture<FoundMatches> later = new CompletableFuture<>();
+                CompletableFuture<SemanticLookupResult> later = new CompletableFuture<>();
                 timer.after(
                         AGAIN,
                         () -> find().whenComplete((found, error) -> {
                             if (error == null) {
                                 later.complete(found);
                             } else {
-                                later.completeExceptionally(Settled.cause(error));
+                                later.completeExceptionally(Futures.cause(error));
                             }
                         }));
                 return later;
@@ -94,29 +94,31 @@ final class SemanticLookup {
         });
     }
 
-    private CompletionStage<Covering.Answers<Matched<Peer>>> ask(String version) {
-        MatchQuestion question = new MatchQuestion(query, version);
-        return new Covering<>(
+    private CompletionStage<ScatterGather.Answers<MatchResponse<InstanceView>>> ask(String version) {
+        MatchRequest question = new MatchRequest(query, version);
+        return new ScatterGather<>(
                         state.view(),
                         peers,
                         replica -> replica.meaning().match(question, deadlineNanos),
-                        Matched<Peer>::node,
+                        MatchResponse<InstanceView>::node,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
                 .ask();
     }
 
-    private FoundMatches merged(Covering.Answers<Matched<Peer>> answers, String version, boolean mixed) {
-        Map<String, Matched<Peer>> counted = new LinkedHashMap<>(answers.byNode());
+    private SemanticLookupResult merged(
+            ScatterGather.Answers<MatchResponse<InstanceView>> answers, String version, boolean mixed) {
+        Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(answers.byNode());
         if (!answers.whole().isEmpty()) {
             // What only others have left over is gone.
             counted.keySet().retainAll(answers.whole());
         }
-        Collection<Matched<Peer>> all = counted.values();
-        List<FoundMatches.Found> found = all.size() == 1 ? only(all.iterator().next()) : united(all);
+        Collection<MatchResponse<InstanceView>> all = counted.values();
+        List<SemanticLookupResult.Found> found =
+                all.size() == 1 ? only(all.iterator().next()) : united(all);
         checkSize(found);
         Set<String> diagnostics = new LinkedHashSet<>();
         Set<String> nearMisses = new HashSet<>();
-        for (Matched<Peer> answer : all) {
+        for (MatchResponse<InstanceView> answer : all) {
             diagnostics.addAll(answer.diagnostics());
             nearMisses.addAll(answer.nearMisses());
         }
@@ -130,50 +132,52 @@ final class SemanticLookup {
         if (mixed) {
             told.add("nodes of the registry infer with different sets of ontologies at the moment");
         }
-        return new FoundMatches(found, version, answers.degraded() || mixed, told, Set.copyOf(counted.keySet()));
+        return new SemanticLookupResult(
+                found, version, answers.degraded() || mixed, told, Set.copyOf(counted.keySet()));
     }
 
-    private static List<FoundMatches.Found> only(Matched<Peer> answer) {
-        List<FoundMatches.Found> found = new ArrayList<>(answer.found().size());
-        for (Matched.Found<Peer> each : answer.found()) {
-            found.add(new FoundMatches.Found(each.match(), each.peers()));
+    private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> answer) {
+        List<SemanticLookupResult.Found> found = new ArrayList<>(answer.found().size());
+        for (MatchResponse.Found<InstanceView> each : answer.found()) {
+            found.add(new SemanticLookupResult.Found(each.match(), each.peers()));
         }
         return found;
     }
 
-    private List<FoundMatches.Found> united(Collection<Matched<Peer>> answers) {
-        Map<String, Matched.Found<Peer>> byTag = new HashMap<>();
-        for (Matched<Peer> answer : answers) {
-            for (Matched.Found<Peer> found : answer.found()) {
+    private List<SemanticLookupResult.Found> united(Collection<MatchResponse<InstanceView>> answers) {
+        Map<String, MatchResponse.Found<InstanceView>> byTag = new HashMap<>();
+        for (MatchResponse<InstanceView> answer : answers) {
+            for (MatchResponse.Found<InstanceView> found : answer.found()) {
                 byTag.merge(found.match().tag(), found, SemanticLookup::better);
             }
         }
-        List<FoundMatches.Found> all = new ArrayList<>(byTag.size());
-        byTag.values().forEach(found -> all.add(new FoundMatches.Found(found.match(), found.peers())));
+        List<SemanticLookupResult.Found> all = new ArrayList<>(byTag.size());
+        byTag.values().forEach(found -> all.add(new SemanticLookupResult.Found(found.match(), found.peers())));
         all.sort(BEST_FIRST);
         return all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
     }
 
     /** A node that holds all of a tag is right; where none does, they are right together. */
-    private static Matched.Found<Peer> better(Matched.Found<Peer> one, Matched.Found<Peer> other) {
+    private static MatchResponse.Found<InstanceView> better(
+            MatchResponse.Found<InstanceView> one, MatchResponse.Found<InstanceView> other) {
         if (one.whole() || other.whole()) {
             return one.whole() ? one : other;
         }
-        List<Peer> peers = new ArrayList<>(one.peers());
+        List<InstanceView> peers = new ArrayList<>(one.peers());
         Set<InstanceId> known = new HashSet<>();
         peers.forEach(peer -> known.add(peer.instance().id()));
-        for (Peer peer : other.peers()) {
+        for (InstanceView peer : other.peers()) {
             if (known.add(peer.instance().id())) {
                 peers.add(peer);
             }
         }
-        return new Matched.Found<>(one.match(), peers, false);
+        return new MatchResponse.Found<>(one.match(), peers, false);
     }
 
-    private void checkSize(List<FoundMatches.Found> found) {
+    private void checkSize(List<SemanticLookupResult.Found> found) {
         long bytes = 0;
-        for (FoundMatches.Found each : found) {
-            bytes += LocalMeaning.bytes(each.match(), each.peers());
+        for (SemanticLookupResult.Found each : found) {
+            bytes += LocalMatcher.bytes(each.match(), each.peers());
         }
         if (bytes > meaning.answerBytesMax()) {
             throw meaning.tooLong();

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge;
 
 import io.tagbahn.model.Criticality;
-import io.tagbahn.server.admission.Decision;
+import io.tagbahn.server.admission.AdmissionDecision;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.LongAdder;
 /** How many calls met with which decision, by criticality. May be used by many threads. */
 public final class AdmissionCounts {
 
-    private final Map<Decision, Map<Criticality, LongAdder>> counts = new EnumMap<>(Decision.class);
+    private final Map<AdmissionDecision, Map<Criticality, LongAdder>> counts = new EnumMap<>(AdmissionDecision.class);
 
     AdmissionCounts() {
-        for (Decision decision : Decision.values()) {
+        for (AdmissionDecision decision : AdmissionDecision.values()) {
             Map<Criticality, LongAdder> of = new EnumMap<>(Criticality.class);
             for (Criticality criticality : Criticality.values()) {
                 of.put(criticality, new LongAdder());
@@ -25,15 +25,15 @@ public final class AdmissionCounts {
         }
     }
 
-    void count(Decision decision, Criticality criticality) {
+    void count(AdmissionDecision decision, Criticality criticality) {
         adder(decision, criticality).increment();
     }
 
-    public long counted(Decision decision, Criticality criticality) {
+    public long counted(AdmissionDecision decision, Criticality criticality) {
         return adder(decision, criticality).sum();
     }
 
-    private LongAdder adder(Decision decision, Criticality criticality) {
+    private LongAdder adder(AdmissionDecision decision, Criticality criticality) {
         return Objects.requireNonNull(
                 Objects.requireNonNull(counts.get(decision)).get(criticality));
     }
@@ -41,7 +41,7 @@ public final class AdmissionCounts {
     /** All of them, as {@code decision.criticality}. */
     public Map<String, Long> all() {
         Map<String, Long> all = new TreeMap<>();
-        for (Decision decision : Decision.values()) {
+        for (AdmissionDecision decision : AdmissionDecision.values()) {
             for (Criticality criticality : Criticality.values()) {
                 String name = decision.name() + "." + criticality.name();
                 all.put(name.toLowerCase(Locale.ROOT).replace('_', '-'), counted(decision, criticality));

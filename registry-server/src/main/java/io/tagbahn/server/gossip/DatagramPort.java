@@ -47,13 +47,14 @@ final class DatagramPort {
         ChannelFuture bound = new Bootstrap()
                 .group(loop)
                 .channel(NioDatagramChannel.class)
-                .option(ChannelOption.SO_RCVBUF, GossipTerms.RECEIVE_BUFFER_BYTES)
+                .option(ChannelOption.SO_RCVBUF, MembershipConfig.RECEIVE_BUFFER_BYTES)
                 .option(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new FixedRecvByteBufAllocator(CodecLimits.PACKET_BYTES_MAX + 1))
                 .option(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(GossipTerms.OUTBOUND_BYTES_MAX / 2, GossipTerms.OUTBOUND_BYTES_MAX))
+                        new WriteBufferWaterMark(
+                                MembershipConfig.OUTBOUND_BYTES_MAX / 2, MembershipConfig.OUTBOUND_BYTES_MAX))
                 .handler(new Inbound(received))
                 .bind(bind)
                 .awaitUninterruptibly();

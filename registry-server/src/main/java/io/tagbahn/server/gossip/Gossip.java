@@ -12,8 +12,8 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.ClusterMember;
 import io.tagbahn.server.cluster.Membership;
-import io.tagbahn.server.cluster.Stage;
-import io.tagbahn.server.security.PacketSeal;
+import io.tagbahn.server.cluster.NodeStage;
+import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.NodeRecord;
 import io.tagbahn.server.swim.SwimCounter;
 import java.io.UncheckedIOException;
@@ -61,10 +61,10 @@ public final class Gossip implements Membership {
     private boolean stopped;
 
     private Gossip(
-            GossipTerms terms,
-            PacketSeal seal,
+            MembershipConfig terms,
+            PacketCipher seal,
             ClusterMember self,
-            MemberMemory memory,
+            MembershipStore memory,
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
@@ -106,10 +106,10 @@ public final class Gossip implements Membership {
      * @throws UncheckedIOException where the port can't be had
      */
     public static Gossip start(
-            GossipTerms terms,
-            PacketSeal seal,
+            MembershipConfig terms,
+            PacketCipher seal,
             ClusterMember self,
-            MemberMemory memory,
+            MembershipStore memory,
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
@@ -173,7 +173,7 @@ public final class Gossip implements Membership {
     /**
      * Waits until this node belongs to a cluster, if need be one of its own.
      *
-     * @throws IdentityHeld where another live node has its id
+     * @throws DuplicateNodeId where another live node has its id
      * @throws Unauthorized where the cluster has {@linkplain #refused refused} it
      * @throws NotReady where it takes longer
      */
@@ -181,7 +181,7 @@ public final class Gossip implements Membership {
         try {
             driver.joined().get(longest.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof IdentityHeld held) {
+            if (e.getCause() instanceof DuplicateNodeId held) {
                 throw held;
             }
             throw e.getCause() instanceof Unauthorized refusal ? refusal : new IllegalStateException(e.getCause());
@@ -205,7 +205,7 @@ public final class Gossip implements Membership {
      * @return the answer, empty where there is none
      */
     public CompletionStage<byte[]> accept(HostPort from, byte[] message) {
-        if (accepts.incrementAndGet() > GossipTerms.ACCEPTS_MAX) {
+        if (accepts.incrementAndGet() > MembershipConfig.ACCEPTS_MAX) {
             accepts.decrementAndGet();
             return CompletableFuture.failedFuture(new Overloaded(
                     "too many messages of membership are waiting", Signal.TRY_ELSEWHERE, Optional.empty()));
@@ -242,7 +242,7 @@ public final class Gossip implements Membership {
     }
 
     @Override
-    public void announce(Stage stage) {
+    public void announce(NodeStage stage) {
         roster.announce(stage);
         tell();
         try {
@@ -266,7 +266,7 @@ public final class Gossip implements Membership {
     public void close() {
         try {
             loop.execute(driver::leave);
-            driver.left().get(GossipTerms.LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+            driver.left().get(MembershipConfig.LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             log.debug("stopped before");
         } catch (ExecutionException | TimeoutException e) {
@@ -293,8 +293,8 @@ public final class Gossip implements Membership {
     private void endThreads() {
         news.shutdownNow();
         try {
-            group.shutdownGracefully(0, GossipTerms.STOP_MAX.toMillis() / 2, TimeUnit.MILLISECONDS)
-                    .await(GossipTerms.STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            group.shutdownGracefully(0, MembershipConfig.STOP_MAX.toMillis() / 2, TimeUnit.MILLISECONDS)
+                    .await(MembershipConfig.STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

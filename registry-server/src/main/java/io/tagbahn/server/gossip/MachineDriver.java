@@ -4,7 +4,7 @@ package io.tagbahn.server.gossip;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.server.security.PacketSeal;
+import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.MemberView;
 import io.tagbahn.server.swim.NodeRecord;
@@ -46,7 +46,7 @@ final class MachineDriver {
     private final SwimMachine machine;
     private final String id;
     private final HostPort address;
-    private final MemberMemory memory;
+    private final MembershipStore memory;
     private final Streams streams;
     private final SeedLookup seeds;
     private final Listener listener;
@@ -54,7 +54,7 @@ final class MachineDriver {
     private final Executor besides;
     private final LongSupplier ticker;
     private final DatagramPort port;
-    private final PacketSeal seal;
+    private final PacketCipher seal;
     private final HostAddresses addresses;
     private final Map<Long, HostPort> open = new HashMap<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -71,10 +71,10 @@ final class MachineDriver {
     private static final long INCARNATIONS_AHEAD = 16;
 
     MachineDriver(
-            GossipTerms terms,
-            PacketSeal seal,
+            MembershipConfig terms,
+            PacketCipher seal,
             NodeRecord record,
-            MemberMemory memory,
+            MembershipStore memory,
             Streams streams,
             SeedLookup seeds,
             Listener listener,
@@ -108,7 +108,7 @@ final class MachineDriver {
         loop.execute(() -> carryOut(machine.start(ticker.getAsLong()), null));
     }
 
-    /** Completes when this node belongs to a cluster, or fails with {@link IdentityHeld}. */
+    /** Completes when this node belongs to a cluster, or fails with {@link DuplicateNodeId}. */
     CompletableFuture<Void> joined() {
         return joined;
     }
@@ -223,7 +223,7 @@ final class MachineDriver {
         } else if (effect instanceof Effect.PushStream push) {
             HostPort to = open.remove(push.stream());
             if (to != null) {
-                streams.exchange(to, push.message(), GossipTerms.STREAM_TIMEOUT)
+                streams.exchange(to, push.message(), MembershipConfig.STREAM_TIMEOUT)
                         .whenComplete((none, error) -> noteLost(to, error));
             }
         } else if (effect instanceof Effect.CloseStream close) {
@@ -254,7 +254,7 @@ final class MachineDriver {
     private void joined(boolean alone) {
         HostPort other = holder;
         if (alone && other != null) {
-            joined.completeExceptionally(new IdentityHeld(id, other));
+            joined.completeExceptionally(new DuplicateNodeId(id, other));
         } else {
             log.info(
                     "member {} at {} {}",
@@ -274,12 +274,12 @@ final class MachineDriver {
     }
 
     private void open(Effect.OpenStream stream) {
-        if (open.size() >= GossipTerms.STREAMS_MAX) {
+        if (open.size() >= MembershipConfig.STREAMS_MAX) {
             loop.execute(() -> failed(stream.stream(), StreamFailure.OTHER));
             return;
         }
         open.put(stream.stream(), stream.to());
-        streams.exchange(stream.to(), stream.message(), GossipTerms.STREAM_TIMEOUT)
+        streams.exchange(stream.to(), stream.message(), MembershipConfig.STREAM_TIMEOUT)
                 .whenComplete((reply, error) -> {
                     try {
                         loop.execute(() -> ended(stream.stream(), reply, error));

@@ -2,7 +2,7 @@
 package io.tagbahn.server.gossip;
 
 import io.tagbahn.server.cluster.ClusterMember;
-import io.tagbahn.server.cluster.Stage;
+import io.tagbahn.server.cluster.NodeStage;
 import io.tagbahn.server.swim.MemberView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 public final class Roster {
 
     private static final String STAGE = "stage";
-    private static final Map<String, Stage> STAGES =
-            Arrays.stream(Stage.values()).collect(Collectors.toUnmodifiableMap(Roster::word, Function.identity()));
+    private static final Map<String, NodeStage> STAGES =
+            Arrays.stream(NodeStage.values()).collect(Collectors.toUnmodifiableMap(Roster::word, Function.identity()));
 
     private final ClusterMember self;
     private List<ClusterMember> members;
-    private Stage stage;
+    private NodeStage stage;
 
     public Roster(ClusterMember self) {
         this.self = self;
@@ -29,12 +29,12 @@ public final class Roster {
         this.members = List.of(self);
     }
 
-    private static String word(Stage stage) {
+    private static String word(NodeStage stage) {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
     /** What a stage looks like among what a node says of itself. */
-    public static Map<String, String> metadata(Stage stage) {
+    public static Map<String, String> metadata(NodeStage stage) {
         return Map.of(STAGE, word(stage));
     }
 
@@ -42,7 +42,7 @@ public final class Roster {
         return members;
     }
 
-    public synchronized void announce(Stage newStage) {
+    public synchronized void announce(NodeStage newStage) {
         stage = newStage;
         members = members.stream()
                 .map(member -> member.id().equals(self.id()) ? member.withStage(newStage) : member)
@@ -67,7 +67,7 @@ public final class Roster {
     }
 
     /** One that says nothing that we know is not asked for data. */
-    private static Stage stage(Map<String, String> metadata) {
-        return STAGES.getOrDefault(metadata.getOrDefault(STAGE, ""), Stage.JOINING);
+    private static NodeStage stage(Map<String, String> metadata) {
+        return STAGES.getOrDefault(metadata.getOrDefault(STAGE, ""), NodeStage.JOINING);
     }
 }

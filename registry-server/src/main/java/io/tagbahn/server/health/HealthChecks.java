@@ -4,8 +4,8 @@ package io.tagbahn.server.health;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Verdict;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.HealthVerdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>An instance that has failed often enough in a row doesn't count as failing before another home has found the same.
  * Where no other can say, this node's own word is enough after a whole interval of failures, unless so many have begun
- * to fail at once that the fault may be its own ({@link WaveGuard}); in such a wave all other homes are asked. An
+ * to fail at once that the fault may be its own ({@link MassFailureGuard}); in such a wave all other homes are asked. An
  * instance that works again needs nobody's word, nor does one that this node may not check: nobody else would end its
  * failure.
  *
@@ -39,16 +39,16 @@ public final class HealthChecks {
     /** A check that takes so long is slow, whatever it finds. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    private final HealthTerms terms;
+    private final HealthLimits terms;
     private final RandomGenerator random;
-    private final Map<InstanceId, Watched> all = new LinkedHashMap<>();
+    private final Map<InstanceId, CheckState> all = new LinkedHashMap<>();
     private final PriorityQueue<Turn> schedule = new PriorityQueue<>(Comparator.comparingLong(Turn::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
     private final Set<Long> slowInFlight = new HashSet<>();
     /** Turns of slow instances that have come; one of each at most. */
     private final Queue<Turn> slowDue = new ArrayDeque<>();
 
-    private final WaveGuard guard = new WaveGuard();
+    private final MassFailureGuard guard = new MassFailureGuard();
     private long numbers;
     private double budget;
     private long budgetNanos;
@@ -64,12 +64,12 @@ public final class HealthChecks {
     private long up;
 
     /** When an instance is to be checked next. */
-    private record Turn(long atNanos, Watched watched, long number) {}
+    private record Turn(long atNanos, CheckState watched, long number) {}
 
     /** An instance that this node is to check, and what is known of it. */
-    public record Subject(Instance instance, Verdict verdict) {}
+    public record Subject(Instance instance, HealthVerdict verdict) {}
 
-    public HealthChecks(HealthTerms terms, RandomGenerator random, long nowNanos) {
+    public HealthChecks(HealthLimits terms, RandomGenerator random, long nowNanos) {
         this.terms = terms;
         this.random = random;
         this.budget = terms.perSecondMax();
@@ -100,14 +100,14 @@ public final class HealthChecks {
         for (Subject subject : subjects) {
             Instance instance = subject.instance();
             if (kept.contains(instance.id()) || all.size() < terms.instancesMax()) {
-                Watched known = all.get(instance.id());
+                CheckState known = all.get(instance.id());
                 if (known != null && known.instance.isCheckedAs(instance)) {
                     known.instance = instance;
                     if (subject.verdict().standsOver(known.verdict)) {
                         known.adopt(subject.verdict());
                     }
                 } else {
-                    Watched watched = new Watched(instance, subject.verdict());
+                    CheckState watched = new CheckState(instance, subject.verdict());
                     all.put(instance.id(), watched);
                     long interval = watched.check().interval().toNanos();
                     schedule(watched, nowNanos + random.nextLong(interval));
@@ -128,7 +128,7 @@ public final class HealthChecks {
         return all.get(turn.watched().instance.id()) != turn.watched();
     }
 
-    private void schedule(Watched watched, long atNanos) {
+    private void schedule(CheckState watched, long atNanos) {
         watched.turn = ++numbers;
         schedule.add(new Turn(atNanos, watched, watched.turn));
     }
@@ -155,7 +155,7 @@ public final class HealthChecks {
     }
 
     private void begin(Turn turn, long nowNanos, List<HealthEffect> effects) {
-        Watched watched = turn.watched();
+        CheckState watched = turn.watched();
         if (watched.probing != 0) {
             watched.overdue = true; // a time-out may be as long as the interval, and has to count
             return;
@@ -175,10 +175,10 @@ public final class HealthChecks {
     }
 
     /** Takes in what a check has found. */
-    public List<HealthEffect> found(HealthEffect.Probe probe, Finding finding, long nowNanos) {
+    public List<HealthEffect> found(HealthEffect.Probe probe, ProbeResult finding, long nowNanos) {
         inFlight.remove(probe.number());
         slowInFlight.remove(probe.number());
-        Watched watched = all.get(probe.instance().id());
+        CheckState watched = all.get(probe.instance().id());
         if (watched == null || watched.probing != probe.number()) {
             return List.of();
         }
@@ -207,14 +207,14 @@ public final class HealthChecks {
         };
     }
 
-    private static List<HealthEffect> cleared(Watched watched) {
+    private static List<HealthEffect> cleared(CheckState watched) {
         watched.passed();
         return watched.isFailing() && watched.passedInRow >= watched.check().up()
                 ? List.of(new HealthEffect.Declare(watched.instance, false, ""))
                 : List.of();
     }
 
-    private List<HealthEffect> doubted(Watched watched, long nowNanos) {
+    private List<HealthEffect> doubted(CheckState watched, long nowNanos) {
         HealthCheck check = watched.check();
         if (watched.isFailing() || watched.failedInRow < check.down() || watched.asking != 0) {
             return List.of();
@@ -225,17 +225,17 @@ public final class HealthChecks {
     }
 
     /** Takes in what other homes have found; nothing of those that didn't answer. */
-    public List<HealthEffect> confirmed(HealthEffect.Ask ask, List<Checked.Outcome> outcomes, long nowNanos) {
-        Watched watched = all.get(ask.instance().id());
+    public List<HealthEffect> confirmed(HealthEffect.Ask ask, List<CheckResponse.Outcome> outcomes, long nowNanos) {
+        CheckState watched = all.get(ask.instance().id());
         if (watched == null || watched.asking != ask.number() || watched.isFailing()) {
             return List.of();
         }
         watched.asking = 0;
-        if (outcomes.contains(Checked.Outcome.PASSED)) {
+        if (outcomes.contains(CheckResponse.Outcome.PASSED)) {
             heldByOthers++;
             return List.of();
         }
-        if (!outcomes.contains(Checked.Outcome.FAILED)) {
+        if (!outcomes.contains(CheckResponse.Outcome.FAILED)) {
             if (guard.holds(watched, all.values(), nowNanos)) {
                 heldByWave++;
                 watched.heldByWave = true;
@@ -254,13 +254,13 @@ public final class HealthChecks {
     }
 
     /** Takes in that what was found is kept from now on. */
-    public void declared(HealthEffect.Declare declare, Verdict verdict, long nowNanos) {
+    public void declared(HealthEffect.Declare declare, HealthVerdict verdict, long nowNanos) {
         if (declare.failing()) {
             down++;
         } else {
             up++;
         }
-        Watched watched = all.get(declare.instance().id());
+        CheckState watched = all.get(declare.instance().id());
         if (watched != null && watched.instance.isCheckedAs(declare.instance())) {
             watched.adopt(verdict);
             if (verdict.failing()) {
@@ -269,9 +269,9 @@ public final class HealthChecks {
         }
     }
 
-    public HealthFigures figures() {
-        int failing = (int) all.values().stream().filter(Watched::isFailing).count();
-        return new HealthFigures(
+    public HealthStats figures() {
+        int failing = (int) all.values().stream().filter(CheckState::isFailing).count();
+        return new HealthStats(
                 all.size(), failing, left, passed, failed, unknown, asked, heldByOthers, heldByWave, down, up);
     }
 }

@@ -3,7 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.Host;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.health.HealthTerms;
+import io.tagbahn.server.health.HealthLimits;
 import io.tagbahn.server.probe.AddressRange;
 import io.tagbahn.server.probe.ProbeTargets;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.List;
  * @param allowed ranges of addresses that may be checked; empty for all
  * @param denied ranges that may not
  */
-public record HealthConfig(boolean on, HealthTerms terms, List<AddressRange> allowed, List<AddressRange> denied) {
+public record HealthConfig(boolean on, HealthLimits terms, List<AddressRange> allowed, List<AddressRange> denied) {
 
     static final List<Setting> SETTINGS = List.of(
             Setting.text(
@@ -57,7 +57,7 @@ public record HealthConfig(boolean on, HealthTerms terms, List<AddressRange> all
     static HealthConfig of(Settings settings) {
         return new HealthConfig(
                 settings.isTrue("health.checks"),
-                new HealthTerms(
+                new HealthLimits(
                         settings.count("health.instances"),
                         settings.count("health.per-second"),
                         settings.count("health.in-flight")),

@@ -3,7 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.gossip.MemberMemory;
+import io.tagbahn.server.gossip.MembershipStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node goes on without them: others correct its incarnation, and seeds lead to members.
  */
-final class MemberFiles implements MemberMemory {
+final class MemberFiles implements MembershipStore {
 
     private static final Logger log = LoggerFactory.getLogger(MemberFiles.class);
 

@@ -3,20 +3,20 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.cluster.ClusterMember;
 import io.tagbahn.server.edge.peer.GossipClient;
+import io.tagbahn.server.gossip.DuplicateNodeId;
 import io.tagbahn.server.gossip.Gossip;
-import io.tagbahn.server.gossip.GossipTerms;
-import io.tagbahn.server.gossip.IdentityHeld;
-import io.tagbahn.server.gossip.MemberMemory;
+import io.tagbahn.server.gossip.MembershipConfig;
+import io.tagbahn.server.gossip.MembershipStore;
 import io.tagbahn.server.security.ClusterKeys;
-import io.tagbahn.server.security.PacketSeal;
+import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.PlainPackets;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.SeedTls;
@@ -46,11 +46,11 @@ final class MemberPort implements AutoCloseable {
 
     private final NodeConfig config;
     private final ClusterMember self;
-    private final PacketSeal seal;
+    private final PacketCipher seal;
     private final RpcServer server;
     private final Gossip gossip;
 
-    private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketSeal seal) {
+    private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketCipher seal) {
         this.config = config;
         this.seal = seal;
         this.self = self;
@@ -93,7 +93,7 @@ final class MemberPort implements AutoCloseable {
     static RpcServer serve(
             NodeConfig config,
             Optional<ClusterKeys> keys,
-            RpcLoops loops,
+            EventLoops loops,
             InetSocketAddress listen,
             RpcService methods) {
         RpcLimits usual = config.rpc().limits();
@@ -121,10 +121,10 @@ final class MemberPort implements AutoCloseable {
             NodeConfig config,
             Optional<ClusterKeys> keys,
             Optional<ReloadingTls> tls,
-            RpcLoops loops,
+            EventLoops loops,
             RpcService methods,
             IntFunction<ClusterMember> selfAt,
-            MemberMemory memory,
+            MembershipStore memory,
             Runnable evicted,
             Node.Sources sources) {
         InetSocketAddress listen = listen(config).socketAddress();
@@ -133,7 +133,7 @@ final class MemberPort implements AutoCloseable {
             int port = server.address().getPort();
             ClusterMember self = selfAt.apply(port);
             String cluster = config.cluster().name();
-            PacketSeal seal = keys.<PacketSeal>map(held -> held.packets(sources.random(), sources.ticker()))
+            PacketCipher seal = keys.<PacketCipher>map(held -> held.packets(sources.random(), sources.ticker()))
                     .orElseGet(() -> new PlainPackets(sources.ticker()));
             GossipClient others = new GossipClient(
                     loops,
@@ -146,7 +146,7 @@ final class MemberPort implements AutoCloseable {
             try {
                 SwimConfig swim = SwimConfig.defaults(cluster);
                 Gossip gossip = Gossip.start(
-                        new GossipTerms(
+                        new MembershipConfig(
                                 swim.withPacketBytesMax(swim.gossip().packetBytesMax() - seal.overheadBytes())
                                         .withForget(config.joining().forget()),
                                 new InetSocketAddress(listen.getAddress(), port),
@@ -189,7 +189,7 @@ final class MemberPort implements AutoCloseable {
     void awaitJoined() {
         try {
             gossip.awaitJoined(JOIN_MAX);
-        } catch (IdentityHeld e) {
+        } catch (DuplicateNodeId e) {
             throw new InvalidConfig("node.id", self.id(), String.valueOf(e.getMessage()));
         } catch (Unauthorized e) {
             String why = String.valueOf(e.getMessage());
@@ -210,7 +210,7 @@ final class MemberPort implements AutoCloseable {
         return server.stats();
     }
 
-    PacketSeal seal() {
+    PacketCipher seal() {
         return seal;
     }
 

@@ -3,18 +3,18 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
-import io.tagbahn.rpc.RpcLoops;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.changes.Keeping;
+import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ClusterMember;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Meaning;
+import io.tagbahn.server.cluster.InferenceEngine;
+import io.tagbahn.server.cluster.LocalStore;
 import io.tagbahn.server.cluster.Membership;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.FrontDoor;
 import io.tagbahn.server.edge.TracedCalls;
 import io.tagbahn.server.edge.Traffic;
 import io.tagbahn.server.edge.WebResource;
@@ -24,20 +24,20 @@ import io.tagbahn.server.edge.metrics.MetricsResource;
 import io.tagbahn.server.edge.peer.GossipEdge;
 import io.tagbahn.server.edge.sparql.VocabularyResource;
 import io.tagbahn.server.edge.thrift.AccessEdge;
-import io.tagbahn.server.edge.thrift.MeaningEdge;
+import io.tagbahn.server.edge.thrift.SemanticEdge;
+import io.tagbahn.server.edge.thrift.ThriftAdmission;
 import io.tagbahn.server.edge.thrift.ThriftEdge;
-import io.tagbahn.server.edge.thrift.ThriftGate;
 import io.tagbahn.server.edge.thrift.ThriftMeter;
 import io.tagbahn.server.edge.thrift.WatchEdge;
 import io.tagbahn.server.ontology.OntologyFolder;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Audit;
-import io.tagbahn.server.service.MeaningService;
 import io.tagbahn.server.service.NodeInfo;
 import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.Phase;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.server.service.WatchService;
 import io.tagbahn.server.swim.SwimCounter;
@@ -93,16 +93,16 @@ public final class Node implements AutoCloseable {
         Membership join(ClusterMember self);
     }
 
-    private final OpenParts opened = new OpenParts();
+    private final CloseStack opened = new CloseStack();
     private final String id;
     private final Optional<ClusterKeys> keys;
     private final NodeAccess access;
     private final RegistryService service;
-    private final FrontDoor door;
+    private final AdmissionController door;
     private final NodeMetrics metrics;
     private final Optional<Tracing> tracing;
     private final RpcServer server;
-    private final Optional<WebPort> web;
+    private final Optional<HttpPort> web;
     private final HostPort advertised;
     private final Optional<DnsServer> dns;
     private final Joined joined = new Joined();
@@ -111,13 +111,13 @@ public final class Node implements AutoCloseable {
     private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
         try {
             long startedNanos = sources.ticker().getAsLong();
-            Basis basis = Basis.open(config, sources, opened);
+            NodeResources basis = NodeResources.open(config, sources, opened);
             DataDirectory directory = basis.directory();
             this.id = basis.id();
             this.keys = basis.keys();
             this.access = basis.access();
             OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES)));
-            LocalReplica replica = opened.add(new LocalReplica(
+            LocalStore replica = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
                     config.limits().writesQueuedMax(),
@@ -125,14 +125,14 @@ public final class Node implements AutoCloseable {
                     sources.clock(),
                     statuses.load(),
                     statuses));
-            Meaning meaning = opened.add(new Meaning(
+            InferenceEngine meaning = opened.add(new InferenceEngine(
                     config.ontologies(),
                     new OntologyFolder(directory.file(ONTOLOGIES)),
                     Runtime.getRuntime().availableProcessors(),
                     config.limits().service().answerBytesMax(),
-                    new Meaning.LogTerms(
+                    new InferenceEngine.LogTerms(
                             sources.random().nextLong(),
-                            Keeping.of(
+                            Retention.of(
                                     config.watches().changesMax(),
                                     config.watches().changeBytesMax(),
                                     config.limits().service().answerBytesMax()),
@@ -146,24 +146,24 @@ public final class Node implements AutoCloseable {
                     config.limits().service(),
                     sources.ticker(),
                     access.access());
-            Audit audit = new DenialsApart(
+            Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"))),
                     opened.add(new AuditFile(directory.file("denied.log"))),
                     sources.ticker());
             service.audit(audit);
-            this.door = new FrontDoor(
+            this.door = new AdmissionController(
                     config.admission(),
                     joined::othersHaveRoom,
                     joined::hasQuota,
                     sources.ticker(),
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(terms -> opened.add(new Tracing(terms, id, version())));
-            RpcLoops loops = opened.add(config.rpc().startLoops(sources.ticker(), joined::gathersHeartbeats));
+            EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker(), joined::gathersHeartbeats));
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(replica, meaning, meters));
-            ThriftGate gate = new ThriftGate(door);
+            ThriftAdmission gate = new ThriftAdmission(door);
             Services services = services(config, sources);
-            ConnectionShares connections = connections(config);
+            ConnectionBudget connections = connections(config);
             this.server = RpcServer.start(
                     loops,
                     config.listen().socketAddress(),
@@ -173,8 +173,8 @@ public final class Node implements AutoCloseable {
                     gate,
                     access.tls());
             opened.add(() -> server.close(config.drain()));
-            this.advertised = Advertised.of(config, server.address().getPort());
-            this.web = WebPort.open(
+            this.advertised = AdvertisedAddress.of(config, server.address().getPort());
+            this.web = HttpPort.open(
                     config,
                     connections.http(),
                     services,
@@ -186,7 +186,7 @@ public final class Node implements AutoCloseable {
                     sources);
             web.ifPresent(opened::add);
             Runnable evicted = () -> service.phase(Phase.STOPPING);
-            new ClusterEntry(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
+            new ClusterStartup(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
                     .enter(joining, replica, meaning);
             this.dns = config.dns()
                     .map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), config, sources)));
@@ -199,9 +199,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static ConnectionShares connections(NodeConfig config) {
-        ConnectionShares asked = ConnectionShares.askedBy(config);
-        ConnectionShares shares = Descriptors.ofThisProcess().map(asked::within).orElse(asked);
+    private static ConnectionBudget connections(NodeConfig config) {
+        ConnectionBudget asked = ConnectionBudget.askedBy(config);
+        ConnectionBudget shares =
+                FileDescriptorLimit.ofThisProcess().map(asked::within).orElse(asked);
         if (!shares.equals(asked)) {
             log.warn(
                     "the process may open too few files (ulimit -n): connections are {}, instead of {}", shares, asked);
@@ -214,7 +215,7 @@ public final class Node implements AutoCloseable {
         return new Services(
                 service,
                 registrations(),
-                new MeaningService(service, this::cluster),
+                new SemanticService(service, this::cluster),
                 new OntologyService(service, this::cluster, limits, sources.clock()),
                 new WatchService(service, this::cluster, joined::watches, limits, sources.ticker()),
                 access.service(service, limits));
@@ -231,7 +232,7 @@ public final class Node implements AutoCloseable {
         return resources;
     }
 
-    private NodeMetrics.Parts parts(LocalReplica replica, Meaning meaning, CallMeters meters) {
+    private NodeMetrics.Parts parts(LocalStore replica, InferenceEngine meaning, CallMeters meters) {
         return new NodeMetrics.Parts(
                 service,
                 replica,
@@ -243,7 +244,7 @@ public final class Node implements AutoCloseable {
                 joined::presentCluster,
                 joined::presentWatches,
                 this::memberCounts,
-                () -> Optional.ofNullable(web).flatMap(opened -> opened.map(WebPort::stats)),
+                () -> Optional.ofNullable(web).flatMap(opened -> opened.map(HttpPort::stats)),
                 () -> Optional.ofNullable(dns).flatMap(opened -> opened.map(DnsServer::stats)),
                 keys);
     }
@@ -257,10 +258,10 @@ public final class Node implements AutoCloseable {
         return tracing.map(spans -> TracedCalls.ofClients(methods, spans)).orElse(methods);
     }
 
-    private RpcService publicMethods(NodeConfig config, Services services, ThriftGate gate, Sources sources) {
+    private RpcService publicMethods(NodeConfig config, Services services, ThriftAdmission gate, Sources sources) {
         return RpcService.builder()
                 .all(ThriftEdge.serviceOf(services.registry(), gate))
-                .all(MeaningEdge.serviceOf(services.meaning(), services.ontologies(), gate))
+                .all(SemanticEdge.serviceOf(services.meaning(), services.ontologies(), gate))
                 .all(WatchEdge.serviceOf(services.watches(), gate))
                 .all(AccessEdge.serviceOf(services.access(), gate))
                 .all(GossipEdge.seed(
@@ -276,7 +277,7 @@ public final class Node implements AutoCloseable {
         return DnsServer.start(
                 terms,
                 service,
-                new MeaningService(service, this::cluster),
+                new SemanticService(service, this::cluster),
                 new WatchService(service, this::cluster, joined::watches, limits, sources.ticker()),
                 door,
                 advertised.host(),
@@ -330,7 +331,7 @@ public final class Node implements AutoCloseable {
 
     /** The address at which it answers HTTP; absent where it doesn't. */
     public Optional<InetSocketAddress> httpAddress() {
-        return web.map(WebPort::address);
+        return web.map(HttpPort::address);
     }
 
     /** The address under which others reach it. */

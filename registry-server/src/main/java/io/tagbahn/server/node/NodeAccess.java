@@ -6,8 +6,8 @@ import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.TokenSpread;
-import io.tagbahn.server.cluster.Tokens;
+import io.tagbahn.server.cluster.TokenReplicator;
+import io.tagbahn.server.cluster.TokenTable;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.TlsFiles;
@@ -32,18 +32,18 @@ final class NodeAccess implements AutoCloseable {
 
     private final NodeConfig config;
     private final Node.Sources sources;
-    private final AccessKeeper keeper;
-    private final Tokens tokens;
+    private final AccessFiles keeper;
+    private final TokenTable tokens;
     private final Access access;
     private final Optional<ReloadingTls> tls;
-    private volatile @Nullable TokenSpread spread;
+    private volatile @Nullable TokenReplicator spread;
 
     private NodeAccess(AccessMode mode, NodeConfig config, Node.Sources sources) {
         this.config = config;
         this.sources = sources;
         this.tls = config.access().tls().map(files -> tls(files, sources.clock()));
-        this.keeper = new AccessKeeper(config.dataDirectory(), tls);
-        this.tokens = new Tokens(keeper, config.access().tokensMax(), sources.clock());
+        this.keeper = new AccessFiles(config.dataDirectory(), tls);
+        this.tokens = new TokenTable(keeper, config.access().tokensMax(), sources.clock());
         this.access =
                 new Access(mode, config.access().anonymousReads(), tokens::present, this::knowsTokens, sources.clock());
     }
@@ -81,12 +81,12 @@ final class NodeAccess implements AutoCloseable {
     }
 
     private boolean knowsTokens() {
-        TokenSpread shared = spread;
+        TokenReplicator shared = spread;
         return shared != null && shared.isReady();
     }
 
-    private TokenSpread spread() {
-        TokenSpread shared = spread;
+    private TokenReplicator spread() {
+        TokenReplicator shared = spread;
         if (shared == null) {
             throw new NotReady("the node is starting", Optional.empty());
         }

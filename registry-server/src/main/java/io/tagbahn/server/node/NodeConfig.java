@@ -127,10 +127,10 @@ public record NodeConfig(
                 admission(settings),
                 new QuotaTerms(settings.number("quota.calls-per-second"), settings.number("quota.burst")),
                 access,
-                DnsConfig.of(settings, access),
+                DnsSettings.of(settings, access),
                 HttpConfig.of(settings, read(settings, "node.listen", ListenAddress::parse)),
-                SparqlConfig.of(settings),
-                TraceConfig.of(settings),
+                SparqlSettings.of(settings),
+                TracingSettings.of(settings),
                 HealthConfig.of(settings));
     }
 

@@ -3,11 +3,11 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.rpc.RpcServerStats;
-import io.tagbahn.server.edge.FrontDoor;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.http.HttpStats;
 import io.tagbahn.server.security.ClusterKeys;
+import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.PacketCounter;
-import io.tagbahn.server.security.PacketSeal;
 import io.tagbahn.server.service.Denials;
 import io.tagbahn.server.swim.SwimCounter;
 import java.util.Locale;
@@ -26,7 +26,7 @@ final class NodeCounters {
     }
 
     /** Of datagrams on their way to that machine. */
-    NodeCounters packets(PacketSeal seal) {
+    NodeCounters packets(PacketCipher seal) {
         for (PacketCounter counter : PacketCounter.values()) {
             put("packets.", counter, seal.counted(counter));
         }
@@ -60,7 +60,7 @@ final class NodeCounters {
     }
 
     /** What became of the calls from outside. */
-    NodeCounters admission(FrontDoor door) {
+    NodeCounters admission(AdmissionController door) {
         door.counts().all().forEach((name, count) -> counts.put("admission." + name, count));
         counts.put("admission.waiting-limit", (long) door.readingLimit());
         counts.put("admission.writes-waiting-limit", (long) door.writingLimit());

@@ -8,23 +8,23 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.rpc.CloseReason;
 import io.tagbahn.rpc.RpcServerStats;
-import io.tagbahn.server.admission.Decision;
+import io.tagbahn.server.admission.AdmissionDecision;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.ClusterFigures;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Meaning;
+import io.tagbahn.server.cluster.ClusterStats;
+import io.tagbahn.server.cluster.InferenceEngine;
+import io.tagbahn.server.cluster.LocalStore;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.FrontDoor;
 import io.tagbahn.server.edge.dns.DnsStats;
 import io.tagbahn.server.edge.http.HttpStats;
 import io.tagbahn.server.edge.metrics.Metrics;
-import io.tagbahn.server.health.HealthFigures;
+import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCounter;
 import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.swim.SwimCounter;
-import io.tagbahn.server.watch.WatchFigures;
 import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchStats;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -44,9 +44,9 @@ final class NodeMetrics {
      */
     record Parts(
             RegistryService service,
-            LocalReplica replica,
-            Meaning meaning,
-            FrontDoor door,
+            LocalStore replica,
+            InferenceEngine meaning,
+            AdmissionController door,
             CallMeters calls,
             Supplier<RpcServerStats> port,
             Supplier<Optional<MemberPort>> members,
@@ -57,14 +57,14 @@ final class NodeMetrics {
             Supplier<Optional<DnsStats>> dns,
             Optional<ClusterKeys> keys) {}
 
-    private static final ClusterFigures NO_CLUSTER = new ClusterFigures(0, 0, false, false, 0, 0, 0, 0);
+    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0);
     private static final DnsStats NO_DNS = new DnsStats(0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0);
     private static final HttpStats NO_HTTP = new HttpStats(0, 0, 0, 0, 0, Map.of(), Map.of());
 
     private final Metrics metrics = new Metrics();
     private final Parts parts;
     private volatile Map<SwimCounter, Long> gossip = Map.of();
-    private volatile WatchFigures watches = WatchFigures.NONE;
+    private volatile WatchStats watches = WatchStats.NONE;
 
     NodeMetrics(Parts parts) {
         this.parts = parts;
@@ -93,7 +93,7 @@ final class NodeMetrics {
         CompletableFuture<?> watched = parts.watches()
                 .get()
                 .map(hub -> hub.figures().toCompletableFuture())
-                .orElseGet(() -> CompletableFuture.completedFuture(WatchFigures.NONE))
+                .orElseGet(() -> CompletableFuture.completedFuture(WatchStats.NONE))
                 .thenAccept(figures -> watches = figures);
         return CompletableFuture.allOf(counted, watched);
     }
@@ -150,43 +150,43 @@ final class NodeMetrics {
     }
 
     private void addHealth() {
-        healthGauge("tagbahn_health_instances", "Instances that the node checks.", HealthFigures::watched);
-        healthGauge("tagbahn_health_failing", "Instances that the node checks and that fail.", HealthFigures::failing);
+        healthGauge("tagbahn_health_instances", "Instances that the node checks.", HealthStats::watched);
+        healthGauge("tagbahn_health_failing", "Instances that the node checks and that fail.", HealthStats::failing);
         healthGauge(
                 "tagbahn_health_unchecked",
                 "Instances that the node should check and doesn't, being more than it may.",
-                HealthFigures::left);
+                HealthStats::left);
         String checks = "Checks that the node has made, by what they came to.";
-        healthCounter("tagbahn_health_checks", checks, HealthFigures::passed, "outcome", "passed");
-        healthCounter("tagbahn_health_checks", checks, HealthFigures::failed, "outcome", "failed");
-        healthCounter("tagbahn_health_checks", checks, HealthFigures::unknown, "outcome", "unknown");
+        healthCounter("tagbahn_health_checks", checks, HealthStats::passed, "outcome", "passed");
+        healthCounter("tagbahn_health_checks", checks, HealthStats::failed, "outcome", "failed");
+        healthCounter("tagbahn_health_checks", checks, HealthStats::unknown, "outcome", "unknown");
         healthCounter(
                 "tagbahn_health_questions",
                 "Times that another home was asked to check an instance before it counts as failing.",
-                HealthFigures::asked);
+                HealthStats::asked);
         String held = "Instances that were not taken out: another home found them working, or too many failed at once.";
-        healthCounter("tagbahn_health_held", held, HealthFigures::heldByOthers, "by", "other");
-        healthCounter("tagbahn_health_held", held, HealthFigures::heldByWave, "by", "wave");
+        healthCounter("tagbahn_health_held", held, HealthStats::heldByOthers, "by", "other");
+        healthCounter("tagbahn_health_held", held, HealthStats::heldByWave, "by", "wave");
         String verdicts = "Instances that were found failing, or working again.";
-        healthCounter("tagbahn_health_verdicts", verdicts, HealthFigures::down, "verdict", "failing");
-        healthCounter("tagbahn_health_verdicts", verdicts, HealthFigures::up, "verdict", "passing");
+        healthCounter("tagbahn_health_verdicts", verdicts, HealthStats::down, "verdict", "failing");
+        healthCounter("tagbahn_health_verdicts", verdicts, HealthStats::up, "verdict", "passing");
     }
 
-    private HealthFigures health() {
-        return parts.cluster().get().flatMap(Cluster::health).orElse(HealthFigures.NONE);
+    private HealthStats health() {
+        return parts.cluster().get().flatMap(Cluster::health).orElse(HealthStats.NONE);
     }
 
-    private void healthGauge(String name, String meaning, ToLongFunction<HealthFigures> value) {
+    private void healthGauge(String name, String meaning, ToLongFunction<HealthStats> value) {
         metrics.gauge(name, meaning, () -> value.applyAsLong(health()));
     }
 
-    private void healthCounter(String name, String meaning, ToLongFunction<HealthFigures> value, String... labels) {
+    private void healthCounter(String name, String meaning, ToLongFunction<HealthStats> value, String... labels) {
         metrics.counter(name, meaning, () -> value.applyAsLong(health()), labels);
     }
 
     private void addCluster() {
-        clusterGauge("tagbahn_ring_share", "The node's share of the ring, 0..1.", ClusterFigures::share);
-        clusterGauge("tagbahn_ring_members", "Nodes on the ring.", ClusterFigures::members);
+        clusterGauge("tagbahn_ring_share", "The node's share of the ring, 0..1.", ClusterStats::share);
+        clusterGauge("tagbahn_ring_members", "Nodes on the ring.", ClusterStats::members);
         clusterGauge(
                 "tagbahn_ring_moving",
                 "1 while entries change their owners, because nodes have come or gone.",
@@ -194,7 +194,7 @@ final class NodeMetrics {
         clusterGauge(
                 "tagbahn_hints_waiting",
                 "Changes that other nodes could not be told of yet.",
-                ClusterFigures::hintsWaiting);
+                ClusterStats::hintsWaiting);
         for (MemberState state : MemberState.values()) {
             metrics.gauge(
                     "tagbahn_members",
@@ -208,23 +208,23 @@ final class NodeMetrics {
                     lower(state));
         }
         String rounds = "Rounds in which the node compared what it holds with others.";
-        clusterCounter("tagbahn_repair_rounds", rounds, ClusterFigures::repairs, "outcome", "done");
-        clusterCounter("tagbahn_repair_rounds", rounds, ClusterFigures::repairsFailed, "outcome", "failed");
+        clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairs, "outcome", "done");
+        clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairsFailed, "outcome", "failed");
         clusterCounter(
                 "tagbahn_repair_copies",
                 "Copies that such rounds sent, took out or moved.",
-                ClusterFigures::repairedCopies);
+                ClusterStats::repairedCopies);
     }
 
-    private ClusterFigures figures() {
+    private ClusterStats figures() {
         return parts.cluster().get().map(Cluster::figures).orElse(NO_CLUSTER);
     }
 
-    private void clusterGauge(String name, String meaning, Function<ClusterFigures, Number> value) {
+    private void clusterGauge(String name, String meaning, Function<ClusterStats, Number> value) {
         metrics.gauge(name, meaning, () -> value.apply(figures()));
     }
 
-    private void clusterCounter(String name, String meaning, ToLongFunction<ClusterFigures> value, String... labels) {
+    private void clusterCounter(String name, String meaning, ToLongFunction<ClusterStats> value, String... labels) {
         metrics.counter(name, meaning, () -> value.applyAsLong(figures()), labels);
     }
 
@@ -301,7 +301,7 @@ final class NodeMetrics {
                     "signal",
                     lower(signal));
         }
-        for (Decision decision : Decision.values()) {
+        for (AdmissionDecision decision : AdmissionDecision.values()) {
             for (Criticality criticality : Criticality.values()) {
                 metrics.counter(
                         "tagbahn_admission",

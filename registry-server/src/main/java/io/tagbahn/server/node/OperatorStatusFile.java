@@ -4,7 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.server.cluster.OperatorStatusKeeper;
+import io.tagbahn.server.cluster.StatusOverrideStore;
 import io.tagbahn.server.store.OperatorStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file is replaced as a whole. Words that come while it is being written go into the next file together.
  */
-final class OperatorStatusFile implements OperatorStatusKeeper, AutoCloseable {
+final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OperatorStatusFile.class);
     private static final String TITLE = "tagbahn operator statuses 2";

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.PollPause;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -109,8 +109,8 @@ public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) 
     }
 
     /** @param gathersHeartbeats whether heartbeats wait for each other at present, and so are in no hurry */
-    RpcLoops startLoops(LongSupplier ticker, BooleanSupplier gathersHeartbeats) {
-        return RpcLoops.start(
+    EventLoops startLoops(LongSupplier ticker, BooleanSupplier gathersHeartbeats) {
+        return EventLoops.start(
                 "rpc",
                 loops(Runtime.getRuntime().availableProcessors()),
                 ticker,

@@ -4,10 +4,10 @@ package io.tagbahn.server.node;
 import io.tagbahn.server.edge.sparql.SparqlResource;
 import io.tagbahn.server.edge.sparql.SparqlTerms;
 import io.tagbahn.server.service.AccessService;
-import io.tagbahn.server.service.MeaningService;
 import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.WatchService;
 import java.util.function.BooleanSupplier;
 
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 record Services(
         RegistryService registry,
         RegistrationsService registrations,
-        MeaningService meaning,
+        SemanticService meaning,
         OntologyService ontologies,
         WatchService watches,
         AccessService access) {

@@ -329,9 +329,9 @@ final class Settings {
     static final List<Setting> ALL = Stream.of(
                     NODE,
                     RpcConfig.SETTINGS,
-                    TraceConfig.SETTINGS,
-                    SparqlConfig.SETTINGS,
-                    DnsConfig.SETTINGS,
+                    TracingSettings.SETTINGS,
+                    SparqlSettings.SETTINGS,
+                    DnsSettings.SETTINGS,
                     HttpConfig.SETTINGS,
                     HealthConfig.SETTINGS)
             .flatMap(List::stream)
@@ -350,7 +350,7 @@ final class Settings {
                         key,
                         value,
                         "no such key; the nearest is "
-                                + Likeness.nearest(
+                                + EditDistance.nearest(
                                         key, ALL.stream().map(Setting::key).toList()));
             }
         });

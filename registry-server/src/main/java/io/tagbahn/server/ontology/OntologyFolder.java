@@ -103,15 +103,14 @@ public final class OntologyFolder implements OntologyFiles {
             from = end + 1;
         }
         String head = String.join("\n", Arrays.copyOf(lines, HEADER_LINES - 1)) + "\n";
-        if (!lines[0].equals(TITLE) || !lines[HEADER_LINES - 1].equals(ContentHash.of(head))) {
+        if (!lines[0].equals(TITLE) || !lines[HEADER_LINES - 1].equals(Sha256.of(head))) {
             throw new IOException("its head is damaged");
         }
         byte[] document = Arrays.copyOfRange(bytes, from, bytes.length);
         OntologyHead kept =
                 new OntologyHead(lines[1], number(lines[2]), lines[3], lines[4], Math.toIntExact(number(lines[5])));
-        boolean whole = kept.isRemoved()
-                ? document.length == 0
-                : ContentHash.of(document).equals(kept.contentHash());
+        boolean whole =
+                kept.isRemoved() ? document.length == 0 : Sha256.of(document).equals(kept.contentHash());
         if (!whole || document.length != kept.bytes()) {
             throw new IOException("the document is damaged");
         }
@@ -127,7 +126,7 @@ public final class OntologyFolder implements OntologyFiles {
     }
 
     private Path file(String iri) {
-        return folder.resolve(ContentHash.of(iri) + ENDING);
+        return folder.resolve(Sha256.of(iri) + ENDING);
     }
 
     @Override
@@ -144,7 +143,7 @@ public final class OntologyFolder implements OntologyFiles {
                 "");
         ByteArrayOutputStream out = new ByteArrayOutputStream(text.length() + document.length + 128);
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
-        out.writeBytes((ContentHash.of(text) + "\n").getBytes(StandardCharsets.UTF_8));
+        out.writeBytes((Sha256.of(text) + "\n").getBytes(StandardCharsets.UTF_8));
         out.writeBytes(document);
         replace(file(head.iri()), out.toByteArray());
     }

@@ -36,7 +36,7 @@ public record OntologySet(
                         .append(' ')
                         .append(head.mediaType())
                         .append('\n'));
-        return new OntologySet(heads, ontologies, closure, ContentHash.of(text.toString()));
+        return new OntologySet(heads, ontologies, closure, Sha256.of(text.toString()));
     }
 
     /** The ontologies as they would be after a change. */

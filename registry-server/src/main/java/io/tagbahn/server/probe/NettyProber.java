@@ -15,7 +15,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.cluster.Prober;
-import io.tagbahn.server.health.Finding;
+import io.tagbahn.server.health.ProbeResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -84,11 +84,11 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Finding> probe(Instance instance) {
+    public CompletionStage<ProbeResult> probe(Instance instance) {
         ProbeInFlight probe = new ProbeInFlight(instance);
         if (inFlight.incrementAndGet() > inFlightMax) {
             inFlight.decrementAndGet();
-            probe.finding.complete(Finding.unknown("too many checks are under way"));
+            probe.finding.complete(ProbeResult.unknown("too many checks are under way"));
             return probe.finding;
         }
         probe.finding.whenComplete((found, error) -> inFlight.decrementAndGet());
@@ -97,17 +97,17 @@ public final class NettyProber implements Prober, AutoCloseable {
             if (address.isPresent()) {
                 connect(List.of(address.get()), instance.checkedPort(), probe);
             } else {
-                Future<?> limit = limit(probe, Finding.unknown("the host name wasn't looked up in time"));
+                Future<?> limit = limit(probe, ProbeResult.unknown("the host name wasn't looked up in time"));
                 lookups.execute(() -> lookUp(instance, probe, limit));
             }
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(Finding.unknown("too many host names are being looked up, or the node stops"));
+            probe.finding.complete(ProbeResult.unknown("too many host names are being looked up, or the node stops"));
         }
         return probe.finding;
     }
 
     /** Ends a check with this finding one time-out from now, unless that is cancelled. */
-    private Future<?> limit(ProbeInFlight probe, Finding late) {
+    private Future<?> limit(ProbeInFlight probe, ProbeResult late) {
         Runnable end = () -> probe.finding.complete(late);
         Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
         probe.finding.whenComplete((found, error) -> timer.cancel(false));
@@ -124,9 +124,9 @@ public final class NettyProber implements Prober, AutoCloseable {
                 connect(found, instance.checkedPort(), probe);
             }
         } catch (UnknownHostException e) {
-            probe.finding.complete(Finding.unknown("the host name isn't known here"));
+            probe.finding.complete(ProbeResult.unknown("the host name isn't known here"));
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(Finding.unknown("the node stops"));
+            probe.finding.complete(ProbeResult.unknown("the node stops"));
         }
     }
 
@@ -140,11 +140,11 @@ public final class NettyProber implements Prober, AutoCloseable {
             }
             refusal = refused.get();
         }
-        probe.finding.complete(Finding.notAllowed(refusal));
+        probe.finding.complete(ProbeResult.notAllowed(refusal));
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {
-        limit(probe, Finding.failed("no answer within " + probe.timeoutMillis + " ms"));
+        limit(probe, ProbeResult.failed("no answer within " + probe.timeoutMillis + " ms"));
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -159,7 +159,7 @@ public final class NettyProber implements Prober, AutoCloseable {
                             ProbeTls.addTo(channel, probe, address.getPort());
                         }
                         if (probe.probe instanceof HealthProbe.Http) {
-                            HttpAnswer.addTo(channel.pipeline(), probe);
+                            HttpProbe.addTo(channel.pipeline(), probe);
                         } else {
                             channel.pipeline().addLast(new Beginning(probe));
                         }
@@ -206,7 +206,7 @@ public final class NettyProber implements Prober, AutoCloseable {
         private void begin(ChannelHandlerContext context) {
             if (probe.probe instanceof HealthProbe.Grpc) {
                 context.pipeline().remove(this);
-                GrpcAnswer.start(context.channel(), probe);
+                GrpcProbe.start(context.channel(), probe);
             } else {
                 probe.passed();
             }

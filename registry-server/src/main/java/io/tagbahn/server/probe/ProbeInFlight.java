@@ -6,7 +6,7 @@ import io.netty.handler.codec.DecoderException;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.Instance;
-import io.tagbahn.server.health.Finding;
+import io.tagbahn.server.health.ProbeResult;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -22,7 +22,7 @@ final class ProbeInFlight {
     final HealthProbe probe;
     final boolean tls;
     final long timeoutMillis;
-    final CompletableFuture<Finding> finding = new CompletableFuture<>();
+    final CompletableFuture<ProbeResult> finding = new CompletableFuture<>();
     /** A name or an address. */
     final String host;
 
@@ -43,11 +43,11 @@ final class ProbeInFlight {
     }
 
     void passed() {
-        finding.complete(Finding.PASSED);
+        finding.complete(ProbeResult.PASSED);
     }
 
     void failed(String reason) {
-        finding.complete(Finding.failed(reason));
+        finding.complete(ProbeResult.failed(reason));
     }
 
     /** What breaks a connection that stood is the instance's affair. */
@@ -70,7 +70,7 @@ final class ProbeInFlight {
                 && String.valueOf(error.getMessage()).contains("unreachable")) {
             failed("the network is unreachable");
         } else {
-            finding.complete(Finding.unknown(
+            finding.complete(ProbeResult.unknown(
                     "no connection could be made: " + error.getClass().getSimpleName()));
         }
     }

@@ -2,9 +2,9 @@
 package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Holding;
+import io.tagbahn.peer.InstanceDigest;
 import io.tagbahn.server.store.Buckets;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class Digests {
     private static final long[] NO_HASHES = {};
 
     private final String self;
-    private final Shares shares;
+    private final ExpectedCopies shares;
     private final long[] versions = new long[Buckets.COUNT];
     private final int[] misplaced = new int[Buckets.COUNT];
     /** By bucket. */
@@ -55,29 +55,30 @@ public final class Digests {
             long version,
             long generation,
             boolean isInPlace,
-            Holding.@Nullable Kind kind,
+            InstanceDigest.@Nullable Kind kind,
             long hash,
             String[] nodes,
             long[] hashes) {
 
-        Optional<Holding> actual(InstanceId id) {
-            return Optional.ofNullable(kind).map(held -> new Holding(id, generation, held, hash));
+        Optional<InstanceDigest> actual(InstanceId id) {
+            return Optional.ofNullable(kind).map(held -> new InstanceDigest(id, generation, held, hash));
         }
 
-        Holding expected(InstanceId id, int place, List<String> homes) {
-            Holding.Kind wanted = homes.contains(nodes[place]) ? Holding.Kind.RECORD : Holding.Kind.POSTINGS;
-            return new Holding(id, generation, wanted, hashes[place]);
+        InstanceDigest expected(InstanceId id, int place, List<String> homes) {
+            InstanceDigest.Kind wanted =
+                    homes.contains(nodes[place]) ? InstanceDigest.Kind.RECORD : InstanceDigest.Kind.POSTINGS;
+            return new InstanceDigest(id, generation, wanted, hashes[place]);
         }
     }
 
     /** Those of a store in which nothing was written yet. */
-    public Digests(String self, Shares shares) {
+    public Digests(String self, ExpectedCopies shares) {
         this.self = self;
         this.shares = shares;
     }
 
     /** What they go by. */
-    public Shares shares() {
+    public ExpectedCopies shares() {
         return shares;
     }
 
@@ -108,40 +109,43 @@ public final class Digests {
         versions[bucket] = store.version(bucket);
     }
 
-    private Counted counted(Held held, long version) {
-        Optional<Holding> own = shares.actual(self, held);
-        Map<String, Holding> ofNodes = held.home() && shares.isHome(self, held.id()) ? shares.expected(held) : Map.of();
+    private Counted counted(InstanceSnapshot held, long version) {
+        Optional<InstanceDigest> own = shares.actual(self, held);
+        Map<String, InstanceDigest> ofNodes =
+                held.home() && shares.isHome(self, held.id()) ? shares.expected(held) : Map.of();
         return new Counted(
                 version,
                 held.generation(),
                 shares.isInPlace(self, held),
-                own.map(Holding::kind).orElse(null),
-                own.map(Holding::hash).orElse(0L),
+                own.map(InstanceDigest::kind).orElse(null),
+                own.map(InstanceDigest::hash).orElse(0L),
                 ofNodes.isEmpty() ? NO_NODES : ofNodes.keySet().toArray(String[]::new),
                 ofNodes.isEmpty()
                         ? NO_HASHES
-                        : ofNodes.values().stream().mapToLong(Holding::hash).toArray());
+                        : ofNodes.values().stream()
+                                .mapToLong(InstanceDigest::hash)
+                                .toArray());
     }
 
     /** @param sign 1 adds an instance to the hashes of its bucket, -1 takes it out */
     private void count(InstanceId id, Counted instance, int sign) {
         int bucket = Buckets.of(id);
         List<String> homes = shares.homes(id);
-        instance.actual(id).map(Shares::inBucket).ifPresent(hash -> {
+        instance.actual(id).map(ExpectedCopies::inBucket).ifPresent(hash -> {
             for (int rank = 0; rank < homes.size(); rank++) {
                 add(actual, new Ranked(homes.get(rank), rank), bucket, sign * hash);
             }
         });
         for (int i = 0; i < instance.nodes().length; i++) {
-            long hash = Shares.inBucket(instance.expected(id, i, homes));
+            long hash = ExpectedCopies.inBucket(instance.expected(id, i, homes));
             add(expected, new Ranked(instance.nodes()[i], homes.indexOf(self)), bucket, sign * hash);
         }
         misplaced[bucket] += instance.isInPlace() ? 0 : sign;
     }
 
     /** What {@link #expected(String, int, int)} is the hash of. */
-    public List<Holding> expectedHoldings(String node, int rank, int bucket) {
-        List<Holding> holdings = new ArrayList<>();
+    public List<InstanceDigest> expectedHoldings(String node, int rank, int bucket) {
+        List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
             int place = Arrays.asList(instance.nodes()).indexOf(node);
             if (place >= 0 && shares.isHome(self, rank, id)) {
@@ -152,8 +156,8 @@ public final class Digests {
     }
 
     /** What {@link #actual(String, int, int)} is the hash of. */
-    public List<Holding> actualHoldings(String home, int rank, int bucket) {
-        List<Holding> holdings = new ArrayList<>();
+    public List<InstanceDigest> actualHoldings(String home, int rank, int bucket) {
+        List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
             if (shares.isHome(home, rank, id)) {
                 instance.actual(id).ifPresent(holdings::add);

@@ -131,7 +131,7 @@ public final class Hints {
         List<Change> taken = new ArrayList<>();
         long bytes = 0;
         while (!of.hints.isEmpty() && taken.size() < most) {
-            bytes += Batches.bytesOf(of.oldest().change());
+            bytes += BatchLimits.bytesOf(of.oldest().change());
             if (bytes > bytesMax && !taken.isEmpty()) {
                 break;
             }

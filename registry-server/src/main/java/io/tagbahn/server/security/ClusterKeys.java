@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -134,17 +134,17 @@ public final class ClusterKeys implements AutoCloseable {
     }
 
     /** A seal for the datagrams of this process. */
-    public PacketSeal packets(RandomGenerator random, LongSupplier ticker) {
-        return new SealedPackets(this::packetKeys, cluster, random, ticker);
+    public PacketCipher packets(RandomGenerator random, LongSupplier ticker) {
+        return new AesGcmPackets(this::packetKeys, cluster, random, ticker);
     }
 
     /** The side that takes connections of other nodes. */
-    public RpcTls accepting() {
+    public TlsProvider accepting() {
         return new PeerTls(() -> keys.context(), false, cluster, Optional.empty());
     }
 
     /** The side that connects to a node, where its id is known. */
-    public RpcTls connecting(Optional<String> expected) {
+    public TlsProvider connecting(Optional<String> expected) {
         return new PeerTls(() -> keys.context(), true, cluster, expected);
     }
 

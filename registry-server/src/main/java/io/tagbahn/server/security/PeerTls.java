@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSession;
  * <p>Checked besides: that it names this cluster, so that clusters may share an authority; and, where a node calls one
  * that it knows, that the certificate is that node's or any node's.
  */
-final class PeerTls implements RpcTls {
+final class PeerTls implements TlsProvider {
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final String[] SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Datagrams as they are, where nodes talk without keys. */
-public final class PlainPackets extends PacketSeal {
+public final class PlainPackets extends PacketCipher {
 
     private final RareWarning warning;
 

@@ -3,7 +3,7 @@ package io.tagbahn.server.security;
 
 import io.tagbahn.rpc.BadPem;
 import io.tagbahn.rpc.Pem;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>A new certificate holds for connections that are opened from then on. Files that can't be used, as while they are
  * being replaced, leave what held before in place and are told of once. {@link #refresh()} looks at them.
  */
-public final class ReloadingTls implements RpcTls {
+public final class ReloadingTls implements TlsProvider {
 
     private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
@@ -171,7 +171,7 @@ public final class ReloadingTls implements RpcTls {
     }
 
     /** The side of a node that asks another one's public port for the address of its port for members. */
-    public RpcTls seeking() {
+    public TlsProvider seeking() {
         return SeedTls.of(() -> held.seeking());
     }
 }

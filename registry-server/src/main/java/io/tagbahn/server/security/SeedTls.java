@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All that is asked there is the address of its port for members. Nothing secret is sent, and whoever answers falsely
  * gains nothing: members prove by the cluster's keys who they are, and where there are none, anybody may join.
  */
-public final class SeedTls implements RpcTls {
+public final class SeedTls implements TlsProvider {
 
     private final Supplier<SSLContext> context;
 
@@ -31,7 +31,7 @@ public final class SeedTls implements RpcTls {
     }
 
     /** For a node that has no certificate of its own. */
-    public static RpcTls plain() {
+    public static TlsProvider plain() {
         return new SeedTls(() -> Plain.CONTEXT);
     }
 
@@ -50,7 +50,7 @@ public final class SeedTls implements RpcTls {
     }
 
     /** @param context of {@link #context}, asked for each connection */
-    static RpcTls of(Supplier<SSLContext> context) {
+    static TlsProvider of(Supplier<SSLContext> context) {
         return new SeedTls(context);
     }
 

@@ -12,11 +12,11 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
-import io.tagbahn.server.cluster.TokenSpread;
-import io.tagbahn.server.cluster.Tokens;
+import io.tagbahn.server.cluster.TokenReplicator;
+import io.tagbahn.server.cluster.TokenTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,12 +37,12 @@ public final class AccessService {
 
     private static final Logger log = LoggerFactory.getLogger(AccessService.class);
 
-    private static final Duration WRITE_DEADLINE = CallGate.WRITE_DEADLINE_DEFAULT;
+    private static final Duration WRITE_DEADLINE = RequestGuard.WRITE_DEADLINE_DEFAULT;
     private static final Duration AGAIN = Duration.ofMillis(500);
 
-    private final CallGate gate;
-    private final Tokens tokens;
-    private final Supplier<TokenSpread> spread;
+    private final RequestGuard gate;
+    private final TokenTable tokens;
+    private final Supplier<TokenReplicator> spread;
     private final ServiceLimits limits;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -50,8 +50,8 @@ public final class AccessService {
     /** @param random cryptographically strong */
     public AccessService(
             RegistryService registry,
-            Tokens tokens,
-            Supplier<TokenSpread> spread,
+            TokenTable tokens,
+            Supplier<TokenReplicator> spread,
             ServiceLimits limits,
             InstantSource clock,
             RandomGenerator random) {
@@ -74,7 +74,7 @@ public final class AccessService {
         request.note().ifPresent(note -> what.put("note", note));
         request.ttl().ifPresent(ttl -> what.put("ttl", ttl.toString()));
         if (!request.limits().isNone()) {
-            what.put("limited", Demands.of(request.limits()).strip());
+            what.put("limited", Permissions.of(request.limits()).strip());
         }
         CompletionStage<NewToken> done = managed(context, (deadlineNanos, caller) -> {
             for (Scope scope : request.scopes()) {
@@ -149,8 +149,8 @@ public final class AccessService {
         return gate.audited("revokeToken", Map.of("token", shown(id)), context, done);
     }
 
-    private <T> CompletionStage<T> managed(CallContext context, CallGate.CallBy<T> call) {
-        return gate.admitted(context, Demands.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
+    private <T> CompletionStage<T> managed(CallContext context, RequestGuard.CallBy<T> call) {
+        return gate.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
             if (!spread.get().isReady()) {
                 throw new NotReady("the node is still getting the tokens of its cluster", Optional.of(AGAIN));
             }

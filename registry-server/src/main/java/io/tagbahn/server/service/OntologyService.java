@@ -15,11 +15,11 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.peer.OntologyHead;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.ontology.OntologyDraft;
+import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
-import io.tagbahn.server.ontology.OntologyShelf;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class OntologyService {
     /** Most warnings in one receipt. */
     static final int WARNINGS_MAX = 100;
 
-    private final CallGate gate;
+    private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
     private final ServiceLimits limits;
     private final InstantSource clock;
@@ -64,7 +64,7 @@ public final class OntologyService {
         this.clock = clock;
     }
 
-    private OntologyShelf shelf() {
+    private OntologyRepository shelf() {
         if (!cluster.get().knowsOntologies()) {
             throw new NotReady("the node is still getting its ontologies", Optional.of(NOT_READY_RETRY));
         }
@@ -78,10 +78,10 @@ public final class OntologyService {
      */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
         CompletionStage<OntologyReceipt> done =
-                gate.admitted(context, Demands.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-                    Packing.check(put.contentEncoding());
+                gate.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+                    Compression.check(put.contentEncoding());
                     RdfFormat format = RdfFormat.ofMediaType(put.mediaType());
-                    OntologyShelf shelf = shelf();
+                    OntologyRepository shelf = shelf();
                     if (!drafts.tryAcquire()) {
                         throw new Overloaded(
                                 DRAFTS_MAX + " ontologies are being worked on at this node, which is the most",
@@ -120,11 +120,11 @@ public final class OntologyService {
     }
 
     private CompletionStage<OntologyReceipt> put(
-            OntologyPut put, RdfFormat format, OntologyShelf shelf, long version, long deadlineNanos) {
+            OntologyPut put, RdfFormat format, OntologyRepository shelf, long version, long deadlineNanos) {
         int bytesMax = shelf.terms().document().bytesMax();
         return shelf.draft(put.iri(), format, () -> {
                     gate.checkTime(deadlineNanos);
-                    return Packing.unpacked(put.document(), put.contentEncoding(), bytesMax);
+                    return Compression.unpacked(put.document(), put.contentEncoding(), bytesMax);
                 })
                 .thenCompose(draft -> new OntologyReview(cluster.get(), draft, deadlineNanos)
                         .look(put.dryRun())
@@ -206,7 +206,7 @@ public final class OntologyService {
      */
     public CompletionStage<Void> remove(Iri iri, CallContext context) {
         CompletionStage<Void> done =
-                gate.admitted(context, Demands.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+                gate.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     head(iri);
                     long version = nextVersion(iri);
                     return ended(
@@ -239,11 +239,11 @@ public final class OntologyService {
      * @return fails with {@link NotFound}, and with {@link Overloaded} where it is too long for a message
      */
     public CompletionStage<Packed> get(Iri iri, boolean gzip, CallContext context) {
-        return gate.admitted(context, Demands.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+        return gate.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
             OntologyHead head = head(iri);
             OntologyInfo info = info(shelf().present(), head);
             return shelf().document(head).thenApply(document -> {
-                byte[] sent = gzip ? Packing.packed(document) : document;
+                byte[] sent = gzip ? Compression.packed(document) : document;
                 if (sent.length > limits.answerBytesMax()) {
                     throw new Overloaded(
                             "the document has " + sent.length + " bytes, and an answer " + limits.answerBytesMax()
@@ -253,14 +253,14 @@ public final class OntologyService {
                 }
                 return new Packed(
                         new OntologyDocument(info, sent, head.mediaType()),
-                        gzip ? Optional.of(Packing.GZIP) : Optional.empty());
+                        gzip ? Optional.of(Compression.GZIP) : Optional.empty());
             });
         });
     }
 
     /** All documents, in the order of their IRIs. */
     public CompletionStage<List<OntologyInfo>> list(CallContext context) {
-        return gate.read(context, Demands.READ_ONTOLOGIES, deadlineNanos -> {
+        return gate.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
             OntologySet set = shelf().present();
             return CompletableFuture.completedFuture(
                     set.present().stream().map(head -> info(set, head)).toList());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.Map;
 
@@ -11,4 +11,4 @@ import java.util.Map;
  * @param peers in the order of the query; a tag that no live instance carries is absent
  * @param degraded true where the answer may be incomplete or stale
  */
-public record PeersByTag(Map<String, List<Peer>> peers, boolean degraded) {}
+public record PeersByTag(Map<String, List<InstanceView>> peers, boolean degraded) {}

@@ -3,7 +3,7 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.peer.Place;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.server.store.Buckets;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** Where a walk over all registrations goes on; it says so itself, so that any node can go on from there. */
-record RegistrationsCursor(Place place) {
+record RegistrationsCursor(ScanCursor place) {
 
     private static final String FORM = "1.";
     private static final int CHARS_MAX = FORM.length() + (InstanceId.BYTES_MAX + 16) * 4 / 3;
@@ -33,7 +33,7 @@ record RegistrationsCursor(Place place) {
             if (bucket < 0 || bucket >= Buckets.COUNT) {
                 throw unknown();
             }
-            return new RegistrationsCursor(new Place(
+            return new RegistrationsCursor(new ScanCursor(
                     bucket, end < 0 ? Optional.empty() : Optional.of(new InstanceId(place.substring(end + 1)))));
         } catch (IllegalArgumentException | CharacterCodingException e) {
             throw unknown();

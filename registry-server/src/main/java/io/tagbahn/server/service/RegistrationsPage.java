@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param nextCursor absent on the last page; a page may be short, or empty, and not be the last
  * @param degraded true where some may be missing or stale
  */
-public record RegistrationsPage(List<Registered> registrations, Optional<String> nextCursor, boolean degraded) {
+public record RegistrationsPage(List<RegistrationView> registrations, Optional<String> nextCursor, boolean degraded) {
 
     public RegistrationsPage {
         registrations = List.copyOf(registrations);

@@ -6,8 +6,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Place;
-import io.tagbahn.server.access.Demands;
+import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.store.Buckets;
@@ -30,7 +30,7 @@ public final class RegistrationsService {
     /** Where a limited caller may see none of those that were read, so many times as many are read next. */
     private static final int READ_GROWTH = 4;
 
-    private final CallGate gate;
+    private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
 
     public RegistrationsService(RegistryService registry, Supplier<Cluster> cluster) {
@@ -48,27 +48,27 @@ public final class RegistrationsService {
      */
     public CompletionStage<RegistrationsPage> registrations(
             Optional<String> cursor, OptionalInt limit, CallContext context) {
-        return gate.admitted(context, Demands.READ, CallGate.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+        return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
             int most = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
             if (most < 1 || most > REGISTRATIONS_PER_PAGE_MAX) {
                 throw new InvalidArgument("limit", most + " is not within 1.." + REGISTRATIONS_PER_PAGE_MAX);
             }
-            Place from =
-                    cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(Place.START);
+            ScanCursor from =
+                    cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(ScanCursor.START);
             return page(caller, from, most, most, false, deadlineNanos);
         });
     }
 
     /** A cursor can be read: it names no instance that its caller may not see. */
     private CompletionStage<RegistrationsPage> page(
-            Principal caller, Place from, int most, int read, boolean degradedSoFar, long deadlineNanos) {
+            Principal caller, ScanCursor from, int most, int read, boolean degradedSoFar, long deadlineNanos) {
         return cluster.get().records(from, read, deadlineNanos).thenCompose(found -> {
             boolean degraded = degradedSoFar || found.degraded();
             List<Change.RecordCopy> seen = found.records().stream()
                     .filter(record -> maySee(caller, record))
                     .toList();
             List<Change.RecordCopy> told = seen.subList(0, Math.min(most, seen.size()));
-            Optional<Place> next = found.next();
+            Optional<ScanCursor> next = found.next();
             if (!caller.isUnlimited() && (next.isPresent() || seen.size() > most)) {
                 if (told.isEmpty()
                         && (read < REGISTRATIONS_PER_PAGE_MAX
@@ -78,7 +78,7 @@ public final class RegistrationsService {
                 }
                 next = Optional.of(
                         told.isEmpty()
-                                ? new Place(next.orElseThrow().bucket(), Optional.empty())
+                                ? new ScanCursor(next.orElseThrow().bucket(), Optional.empty())
                                 : behind(told.get(told.size() - 1).id()));
             }
             return CompletableFuture.completedFuture(new RegistrationsPage(
@@ -88,8 +88,8 @@ public final class RegistrationsService {
         });
     }
 
-    private static Place behind(InstanceId id) {
-        return new Place(Buckets.of(id), Optional.of(id));
+    private static ScanCursor behind(InstanceId id) {
+        return new ScanCursor(Buckets.of(id), Optional.of(id));
     }
 
     /**
@@ -97,11 +97,11 @@ public final class RegistrationsService {
      *
      * @return fails with {@link NotFound}
      */
-    public CompletionStage<Registered> registration(InstanceId id, CallContext context) {
+    public CompletionStage<RegistrationView> registration(InstanceId id, CallContext context) {
         return gate.admitted(
                 context,
-                Demands.READ,
-                CallGate.READ_DEADLINE_DEFAULT,
+                Permissions.READ,
+                RequestGuard.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> cluster.get()
                         .record(id, deadlineNanos)
                         .thenApply(record -> record.filter(found -> maySee(caller, found))
@@ -109,8 +109,8 @@ public final class RegistrationsService {
                                 .orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
     }
 
-    private Registered shownTo(Principal caller, Change.RecordCopy record) {
-        return Registered.of(record, tag -> gate.mayRead(caller, tag));
+    private RegistrationView shownTo(Principal caller, Change.RecordCopy record) {
+        return RegistrationView.of(record, tag -> gate.mayRead(caller, tag));
     }
 
     /** An instance is seen by whoever may read its name or one of its tags. */

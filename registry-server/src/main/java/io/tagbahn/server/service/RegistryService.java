@@ -30,14 +30,14 @@ import io.tagbahn.peer.Change;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
-import io.tagbahn.server.access.Demand;
-import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.EntryPage;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Written;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.cluster.LocalStore;
+import io.tagbahn.server.cluster.WriteResult;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,17 +82,17 @@ public final class RegistryService {
 
     private static final int WITHHELD = -1;
 
-    private final LocalReplica replica;
+    private final LocalStore replica;
     private final Supplier<Cluster> cluster;
     private final NodeInfo node;
     private final ServiceLimits limits;
     private final LongSupplier ticker;
-    private final CallGate gate;
+    private final RequestGuard gate;
     private final AtomicLong operatorWords = new AtomicLong();
 
     /** @param access decides who may do what, for all services behind this door */
     public RegistryService(
-            LocalReplica replica,
+            LocalStore replica,
             Supplier<Cluster> cluster,
             NodeInfo node,
             ServiceLimits limits,
@@ -103,7 +103,7 @@ public final class RegistryService {
         this.node = node;
         this.limits = limits;
         this.ticker = ticker;
-        this.gate = new CallGate(access, this::closure, node.id(), ticker);
+        this.gate = new RequestGuard(access, this::closure, node.id(), ticker);
     }
 
     /** Has it written down from now on what operators do. */
@@ -123,16 +123,18 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration}, {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
-        Demand demand = request.mode() == RegisterMode.REPLACE
-                ? Demands.register(request.instance(), request.tags())
-                : Demands.amend(request.instance(), request.tags());
+        Permission demand = request.mode() == RegisterMode.REPLACE
+                ? Permissions.register(request.instance(), request.tags())
+                : Permissions.amend(request.instance(), request.tags());
         return gate.write(context, demand, (deadlineNanos, caller) -> {
-            CompletionStage<Written> done = touching(caller, request.instance().id(), deadlineNanos, known -> {
-                known.filter(record -> request.mode() == RegisterMode.REMOVE)
-                        .ifPresent(record ->
-                                gate.check(caller, Demands.leave(record.instance(), record.entries(), request.tags())));
-                return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
-            });
+            CompletionStage<WriteResult> done =
+                    touching(caller, request.instance().id(), deadlineNanos, known -> {
+                        known.filter(record -> request.mode() == RegisterMode.REMOVE)
+                                .ifPresent(record -> gate.check(
+                                        caller,
+                                        Permissions.leave(record.instance(), record.entries(), request.tags())));
+                        return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
+                    });
             // Looked for while others are at work.
             List<TagWarning> warnings = warnings(request.tags());
             return done.thenApply(written -> new LeaseGrant(
@@ -172,7 +174,7 @@ public final class RegistryService {
 
     /** Renews leases. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
-        return gate.write(context, Demands.REGISTER, (deadlineNanos, caller) -> {
+        return gate.write(context, Permissions.REGISTER, (deadlineNanos, caller) -> {
             if (leases.size() > limits.leasesPerHeartbeatMax()) {
                 throw new InvalidArgument(
                         "leases",
@@ -191,11 +193,11 @@ public final class RegistryService {
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
         CompletionStage<Void> done = gate.write(
                 context,
-                Demands.DEREGISTER,
+                Permissions.DEREGISTER,
                 (deadlineNanos, caller) -> touching(caller, lease.instanceId(), deadlineNanos, known -> {
                     // Whoever may touch some instances only can't keep others from registering later.
                     boolean ahead = !caller.isUnlimited() && lease.generation() > gate.epochMillis();
-                    return known.isEmpty() && (ahead || Demands.isForeign(caller, lease.instanceId()))
+                    return known.isEmpty() && (ahead || Permissions.isForeign(caller, lease.instanceId()))
                             ? CompletableFuture.completedFuture(null)
                             : cluster.get().coordinator().deregister(lease, deadlineNanos);
                 }));
@@ -216,7 +218,7 @@ public final class RegistryService {
             return change.apply(Optional.empty());
         }
         return cluster.get().record(id, deadlineNanos).thenCompose(known -> {
-            known.ifPresent(record -> gate.check(caller, Demands.touch(record.instance(), record.entries())));
+            known.ifPresent(record -> gate.check(caller, Permissions.touch(record.instance(), record.entries())));
             return change.apply(known);
         });
     }
@@ -232,7 +234,7 @@ public final class RegistryService {
      */
     public CompletionStage<Void> setStatus(
             InstanceId id, InstanceStatus status, Optional<String> reason, CallContext context) {
-        CompletionStage<Void> done = gate.write(context, Demands.OPERATE, (deadlineNanos, caller) -> {
+        CompletionStage<Void> done = gate.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
                     String text = reason.orElse("");
                     if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
                         throw new InvalidArgument("reason", "longer than " + REASON_BYTES_MAX + " bytes of UTF-8");
@@ -268,23 +270,23 @@ public final class RegistryService {
      *
      * @return fails with {@link NoPeersAvailable}, {@link InvalidServiceName}
      */
-    public CompletionStage<FoundPeers> discover(String serviceName, CallContext context) {
-        return gate.read(context, Demands.readName(serviceName), deadlineNanos -> {
+    public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
+        return gate.read(context, Permissions.readName(serviceName), deadlineNanos -> {
             String name = new ServiceName(serviceName).value();
             if (!cluster.get().isAlone()) {
                 return cluster.get()
                         .find(List.of(name), deadlineNanos)
                         .thenApply(found -> peers(name, found.peers().get(0), found.degraded(), found.answered()));
             }
-            List<Peer> peers = new ArrayList<>(1);
+            List<InstanceView> peers = new ArrayList<>(1);
             replica.forEachPeer(name, peers::add);
             return answer(peers(name, peers, replica.isHolding(), true));
         });
     }
 
-    private FoundPeers peers(String name, List<Peer> peers, boolean degraded, boolean answered) {
-        AnswerSize size = new AnswerSize(limits.answerBytesMax());
-        for (Peer peer : peers) {
+    private DiscoverResult peers(String name, List<InstanceView> peers, boolean degraded, boolean answered) {
+        ResponseSize size = new ResponseSize(limits.answerBytesMax());
+        for (InstanceView peer : peers) {
             size.add(peer.encodedBytesMax());
         }
         if (!size.fits()) {
@@ -297,11 +299,11 @@ public final class RegistryService {
         if (peers.isEmpty()) {
             throw answered && !degraded ? new NoPeersAvailable("no live instance of " + name, name) : ownersSilent();
         }
-        return new FoundPeers(peers, degraded);
+        return new DiscoverResult(peers, degraded);
     }
 
     private static NotReady ownersSilent() {
-        return new NotReady("no node that holds this could be reached", Optional.of(CallGate.NOT_READY_RETRY));
+        return new NotReady("no node that holds this could be reached", Optional.of(RequestGuard.NOT_READY_RETRY));
     }
 
     /**
@@ -310,7 +312,7 @@ public final class RegistryService {
      * @return fails with {@link NoPeersAvailable} where no tag has any, {@link InvalidArgument} where a tag is not one
      */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, CallContext context) {
-        return gate.read(context, Demands.readTags("serviceTags", tags), deadlineNanos -> {
+        return gate.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
@@ -321,8 +323,8 @@ public final class RegistryService {
     }
 
     private PeersByTag foundHere(List<String> tags) {
-        AnswerSize size = new AnswerSize(limits.answerBytesMax());
-        Map<String, List<Peer>> found = new LinkedHashMap<>(2 * tags.size());
+        ResponseSize size = new ResponseSize(limits.answerBytesMax());
+        Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             if (!found.containsKey(tag)) {
@@ -340,13 +342,13 @@ public final class RegistryService {
             entries.add(replica.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
         return cluster.get().find(entries, deadlineNanos).thenApply(answer -> {
-            AnswerSize size = new AnswerSize(limits.answerBytesMax());
-            Map<String, List<Peer>> found = new LinkedHashMap<>(2 * tags.size());
+            ResponseSize size = new ResponseSize(limits.answerBytesMax());
+            Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
             for (int i = 0; i < tags.size(); i++) {
                 String tag = tags.get(i);
                 if (!found.containsKey(tag)) {
-                    List<Peer> peers = answer.peers().get(i);
-                    for (Peer peer : peers) {
+                    List<InstanceView> peers = answer.peers().get(i);
+                    for (InstanceView peer : peers) {
                         size.add(peer.encodedBytesMax());
                     }
                     put(found, tag, peers, size);
@@ -356,7 +358,8 @@ public final class RegistryService {
         });
     }
 
-    private static void put(Map<String, List<Peer>> found, String tag, List<Peer> peers, AnswerSize size) {
+    private static void put(
+            Map<String, List<InstanceView>> found, String tag, List<InstanceView> peers, ResponseSize size) {
         if (!peers.isEmpty()) {
             size.add(Utf8.length(tag) + 2 * HEADER_BYTES);
             found.put(tag, peers);
@@ -365,7 +368,11 @@ public final class RegistryService {
 
     /** @param answered whether anything is known; if not, nothing found means nothing */
     private static PeersByTag checked(
-            Map<String, List<Peer>> found, List<String> tags, AnswerSize size, boolean degraded, boolean answered) {
+            Map<String, List<InstanceView>> found,
+            List<String> tags,
+            ResponseSize size,
+            boolean degraded,
+            boolean answered) {
         if (!size.fits()) {
             throw new InvalidArgument(
                     "serviceTags",
@@ -380,9 +387,9 @@ public final class RegistryService {
         return new PeersByTag(found, degraded);
     }
 
-    private List<Peer> peers(int index, String tag, AnswerSize size) {
-        List<Peer> peers = new ArrayList<>(1);
-        Consumer<Peer> collector = peer -> {
+    private List<InstanceView> peers(int index, String tag, ResponseSize size) {
+        List<InstanceView> peers = new ArrayList<>(1);
+        Consumer<InstanceView> collector = peer -> {
             size.add(peer.encodedBytesMax());
             if (size.fits()) {
                 peers.add(peer);
@@ -411,7 +418,7 @@ public final class RegistryService {
      * it may read, so that a page may have few or none and yet not be the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
-        return gate.admitted(context, Demands.READ, CallGate.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+        return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
             int limit = query.limit().orElse(limits.namesPerPageMax());
             if (limit < 1 || limit > limits.namesPerPageMax()) {
                 throw new InvalidArgument("limit", limit + " is not within 1.." + limits.namesPerPageMax());
@@ -423,7 +430,7 @@ public final class RegistryService {
                     .filter(text -> !text.isEmpty())
                     .map(text -> NamesCursor.parse(text).after());
             // The cursor to the next page has to fit as well: it is as long as an entry, in base64.
-            PageInProgress page = new PageInProgress(
+            PageBuilder page = new PageBuilder(
                     limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> gate.mayRead(caller, entry));
             if (cluster.get().isAlone()) {
                 replica.visitEntries(query.prefix(), after, page);
@@ -436,7 +443,7 @@ public final class RegistryService {
 
     /** Reads on past hidden entries, so that the cursor of the page names one that its reader may see. */
     private static CompletionStage<NamesPage> filled(
-            PageInProgress page,
+            PageBuilder page,
             Optional<String> after,
             boolean degradedSoFar,
             Function<Optional<String>, CompletionStage<EntryPage>> entries) {
@@ -458,7 +465,7 @@ public final class RegistryService {
     public CompletionStage<List<Member>> members(CallContext context) {
         return gate.read(
                 context,
-                Demands.ANY_TOKEN,
+                Permissions.ANY_TOKEN,
                 deadlineNanos -> answer(cluster.get().view().members()));
     }
 
@@ -470,7 +477,7 @@ public final class RegistryService {
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
         return gate.read(
                 context,
-                Demands.ANY_TOKEN,
+                Permissions.ANY_TOKEN,
                 deadlineNanos -> answer(cluster.get().view().owners(canonical(() -> "tag", tag))));
     }
 
@@ -517,7 +524,7 @@ public final class RegistryService {
     // ------------------------------------------------------------ who calls
 
     /** What the other services of this node have their calls go through. */
-    CallGate gate() {
+    RequestGuard gate() {
         return gate;
     }
 
@@ -536,7 +543,7 @@ public final class RegistryService {
      * @throws Unauthorized where the caller may not
      */
     public void checkReads(CallContext context) {
-        gate.caller(context, Demands.READ);
+        gate.caller(context, Permissions.READ);
     }
 
     /**
@@ -545,7 +552,7 @@ public final class RegistryService {
      * @throws Unauthorized where he may not
      */
     public void checkKnown(CallContext context) {
-        gate.caller(context, Demands.ANY_TOKEN);
+        gate.caller(context, Permissions.ANY_TOKEN);
     }
 
     /** Calls that were not allowed. */

@@ -7,12 +7,12 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.access.Demand;
-import io.tagbahn.server.access.Demands;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.CatalogReader;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
@@ -44,7 +44,7 @@ public final class WatchService {
     private static final int TEXT_BYTES = 8;
     private static final int CHANGES_PER_PAGE = 10_000;
 
-    private final CallGate gate;
+    private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
     private final Supplier<WatchHub> hub;
     private final ServiceLimits limits;
@@ -69,7 +69,7 @@ public final class WatchService {
      * @param tags the answer to a question for tags, under the spelling of the question
      * @param meant the answer to a question by meaning
      */
-    public record Told(String token, Optional<PeersByTag> tags, Optional<FoundByMeaning> meant) {}
+    public record Told(String token, Optional<PeersByTag> tags, Optional<SemanticDiscoverResult> meant) {}
 
     // ------------------------------------------------------------ watches
 
@@ -81,7 +81,7 @@ public final class WatchService {
     public CompletionStage<Told> watchTags(
             List<String> tags, Optional<String> token, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
-        Demand demand = Demands.readTags("target.serviceTags", tags);
+        Permission demand = Permissions.readTags("target.serviceTags", tags);
         return gate.admitted(context, demand, time.plus(BESIDES), (deadlineNanos, caller) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
@@ -119,12 +119,12 @@ public final class WatchService {
         if (!(answer instanceof WatchAnswer.Found found)) {
             throw new IllegalArgumentException("no answer for tags: " + answer);
         }
-        Map<String, List<Peer>> peers = new LinkedHashMap<>();
+        Map<String, List<InstanceView>> peers = new LinkedHashMap<>();
         long bytes = 0;
         int i = 0;
         for (String tag : entryOf.keySet()) {
-            List<Peer> under = found.found().peers().get(i++);
-            for (Peer peer : under) {
+            List<InstanceView> under = found.found().peers().get(i++);
+            for (InstanceView peer : under) {
                 bytes += peer.encodedBytesMax();
             }
             if (!under.isEmpty()) {
@@ -151,7 +151,7 @@ public final class WatchService {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         return gate.admitted(
                 context,
-                Demands.readPattern(query.pattern()),
+                Permissions.readPattern(query.pattern()),
                 time.plus(BESIDES),
                 (deadlineNanos, caller) -> hub.get()
                         .watch(
@@ -168,9 +168,9 @@ public final class WatchService {
                         }));
     }
 
-    private FoundByMeaning meant(WatchAnswer answer, Optional<Locality> near, Principal caller) {
+    private SemanticDiscoverResult meant(WatchAnswer answer, Optional<Locality> near, Principal caller) {
         if (answer instanceof WatchAnswer.Matched matched) {
-            return MeaningService.ordered(matched.found(), near, gate, caller);
+            return SemanticService.ordered(matched.found(), near, gate, caller);
         }
         throw new IllegalArgumentException("no answer by meaning: " + answer);
     }
@@ -204,7 +204,7 @@ public final class WatchService {
         if (most < 1 || most > limits.namesPerPageMax()) {
             throw new InvalidArgument("limit", most + " is not within 1.." + limits.namesPerPageMax());
         }
-        Demand demand = Demands.readAll("the catalogue");
+        Permission demand = Permissions.readAll("the catalogue");
         return gate.admitted(context, demand, time.plus(BESIDES), (deadlineNanos, caller) -> {
             Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
             if (known.isEmpty()) {

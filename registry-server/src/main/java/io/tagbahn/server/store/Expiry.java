@@ -10,7 +10,7 @@ import java.util.List;
  * @param ending those whose leases end shortly unless they are {@linkplain RegistrationStore#prolong prolonged}
  * @param more whether leases that have ended are left for the next tick
  */
-public record Expiry(List<Held> ended, List<Held> ending, boolean more) {
+public record Expiry(List<InstanceSnapshot> ended, List<InstanceSnapshot> ending, boolean more) {
 
     public Expiry {
         ended = List.copyOf(ended);

@@ -3,7 +3,7 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.StatusOverride;
 import java.util.OptionalLong;
 
 /**
@@ -26,8 +26,8 @@ public record OperatorStatus(
         }
     }
 
-    Word word() {
-        return new Word(status, reason, version);
+    StatusOverride word() {
+        return new StatusOverride(status, reason, version);
     }
 
     OperatorStatus seen() {

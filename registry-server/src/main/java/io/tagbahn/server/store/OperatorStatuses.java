@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.StatusOverride;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,13 +68,13 @@ final class OperatorStatuses {
     }
 
     /** The newest word, also where it took one back. */
-    Word word(InstanceId id) {
+    StatusOverride word(InstanceId id) {
         OperatorStatus word = words.get(id);
         if (word != null) {
             return word.word();
         }
         TakenBack back = takenBack.get(id);
-        return back == null ? Word.NONE : new Word(InstanceStatus.UP, "", back.version());
+        return back == null ? StatusOverride.NONE : new StatusOverride(InstanceStatus.UP, "", back.version());
     }
 
     /**
@@ -83,7 +83,7 @@ final class OperatorStatuses {
      * @return whether it was newer
      * @throws InvalidArgument where no more words can be kept
      */
-    boolean set(InstanceId id, Word word, OptionalLong goneSinceEpochMillis, long epochMillis) {
+    boolean set(InstanceId id, StatusOverride word, OptionalLong goneSinceEpochMillis, long epochMillis) {
         if (word.version() <= word(id).version()) {
             return false;
         }

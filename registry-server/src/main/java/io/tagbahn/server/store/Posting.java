@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 sealed interface Posting permits StoredInstance, SharedPosting {
 
     /** Hands over those of the instances that may be handed out now. */
-    void forEachOffered(Consumer<? super Peer> peers);
+    void forEachOffered(Consumer<? super InstanceView> peers);
 
     /** This posting and one more instance, not in it so far. For the writer only, on the newest posting of an entry. */
     Posting with(StoredInstance instance);

@@ -36,7 +36,7 @@ final class Postings {
     }
 
     /** Whether the entry is there; hands over those of its instances that may be handed out. */
-    boolean forEachOffered(String entry, Consumer<? super Peer> peers) {
+    boolean forEachOffered(String entry, Consumer<? super InstanceView> peers) {
         Posting posting = byEntry.get(entry);
         if (posting == null) {
             return false;

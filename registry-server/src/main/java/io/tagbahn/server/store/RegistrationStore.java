@@ -10,11 +10,11 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.peer.ApplyOutcome;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Outcome;
+import io.tagbahn.peer.HealthVerdict;
 import io.tagbahn.peer.RegisterCommand;
-import io.tagbahn.peer.Verdict;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.StatusOverride;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,18 +46,18 @@ public final class RegistrationStore {
     /** How long the end of a lease is put off so that other homes can be asked whether it goes on there. */
     public static final Duration ENDING = Duration.ofMillis(400);
 
-    private final Holdings holdings;
-    private final CopyMerge copies;
+    private final StoreState holdings;
+    private final ReplicaMerge copies;
     private boolean asksBeforeEnding;
 
-    public RegistrationStore(StoreLimits limits, LeaseTerms terms, ExpiryGuardTerms guard) {
-        this.holdings = new Holdings(limits, terms, guard);
-        this.copies = new CopyMerge(holdings);
+    public RegistrationStore(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
+        this.holdings = new StoreState(limits, terms, guard);
+        this.copies = new ReplicaMerge(holdings);
     }
 
     /** A store in which every lease ends at its end, however many do. */
     public RegistrationStore(StoreLimits limits, LeaseTerms terms) {
-        this(limits, terms, ExpiryGuardTerms.off());
+        this(limits, terms, SelfPreservationConfig.off());
     }
 
     /** Who is told of entries that come and go, before anything is written. */
@@ -74,7 +74,7 @@ public final class RegistrationStore {
      * @throws StaleGeneration where a newer registration or deregistration is known
      * @throws NotFound where tags are to be added to or taken from an instance that is not registered
      */
-    public Granted register(RegisterCommand command, Now now) {
+    public RegisterResult register(RegisterCommand command, Now now) {
         InstanceId id = command.instance().id();
         StoredInstance known = holdings.find(id);
         checkAhead("generation", command.generation().orElse(0), now);
@@ -117,14 +117,14 @@ public final class RegistrationStore {
         }
     }
 
-    private Granted replace(@Nullable StoredInstance known, RegisterCommand command, long generation, Now now) {
+    private RegisterResult replace(@Nullable StoredInstance known, RegisterCommand command, long generation, Now now) {
         Instance instance = command.instance();
         List<String> entries = command.entries();
         List<String> before = known == null ? List.of() : Arrays.asList(known.entries());
         List<String> removed = EntrySets.minus(before, entries);
         checkTags(entries.size() - 1);
         holdings.checkBytes(entries);
-        Reposting own = holdings.reposting(known, holdings.ownedOf(entries));
+        PostingDiff own = holdings.reposting(known, holdings.ownedOf(entries));
         holdings.checkRoomForEntries(own.added());
         if (known == null) {
             holdings.checkRoomForInstance();
@@ -139,15 +139,15 @@ public final class RegistrationStore {
      * A new registration, or one with another check, is as good as it says. That has a version even where no verdict is
      * known here: a node that missed the end of the registration before still holds what was found of that.
      */
-    private static Verdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
+    private static HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
         long before = known == null ? 0 : known.verdict().version();
         boolean checkedAsBefore = known != null && known.instance().isCheckedAs(instance);
         return checkedAsBefore || (before == 0 && instance.check().isEmpty())
-                ? Verdict.NONE
-                : new Verdict(false, "", Math.max(before + 1, now.epochMillis()));
+                ? HealthVerdict.NONE
+                : new HealthVerdict(false, "", Math.max(before + 1, now.epochMillis()));
     }
 
-    private Granted amend(StoredInstance known, RegisterCommand command, long generation, Now now) {
+    private RegisterResult amend(StoredInstance known, RegisterCommand command, long generation, Now now) {
         List<String> before = Arrays.asList(known.entries());
         List<String> named = command.tags();
         List<String> after;
@@ -163,7 +163,7 @@ public final class RegistrationStore {
             after = EntrySets.minus(before, removable);
             removed = EntrySets.minus(before, after);
         }
-        Reposting own = holdings.reposting(known, holdings.ownedOf(after));
+        PostingDiff own = holdings.reposting(known, holdings.ownedOf(after));
         if (command.mode() == RegisterMode.ADD) {
             holdings.checkRoomForEntries(own.added());
         }
@@ -182,10 +182,11 @@ public final class RegistrationStore {
         }
     }
 
-    private Granted granted(StoredInstance stored, long generation, int leaseMillis, List<String> removed, Now now) {
+    private RegisterResult granted(
+            StoredInstance stored, long generation, int leaseMillis, List<String> removed, Now now) {
         stored.generation(generation);
         holdings.lease(stored, leaseMillis, leaseMillis, now);
-        return new Granted(generation, Duration.ofMillis(leaseMillis), removed);
+        return new RegisterResult(generation, Duration.ofMillis(leaseMillis), removed);
     }
 
     /** Renews leases of exactly the generations that are registered here. */
@@ -213,7 +214,7 @@ public final class RegistrationStore {
      * @throws StaleGeneration where a newer registration is there
      * @throws InvalidArgument where the generation is too far ahead
      */
-    public Deregistered deregister(LeaseRef lease, Now now) {
+    public DeregisterResult deregister(LeaseRef lease, Now now) {
         checkAhead("lease.generation", lease.generation(), now);
         InstanceId id = lease.instanceId();
         StoredInstance stored = holdings.find(id);
@@ -223,7 +224,7 @@ public final class RegistrationStore {
                     || (lease.generation() == newest && newest > 0 && holdings.tombstones.isEnded(id, now.nanos()))) {
                 holdings.tombstones.put(id, lease.generation(), now.nanos());
             }
-            return new Deregistered(false, Math.max(newest, lease.generation()), List.of());
+            return new DeregisterResult(false, Math.max(newest, lease.generation()), List.of());
         }
         if (lease.generation() != 0 && lease.generation() < stored.generation()) {
             throw new StaleGeneration(
@@ -235,7 +236,7 @@ public final class RegistrationStore {
         List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
         long generation = Math.max(stored.generation(), lease.generation());
         holdings.drop(stored, generation, false, now);
-        return new Deregistered(home, generation, removed);
+        return new DeregisterResult(home, generation, removed);
     }
 
     /**
@@ -252,7 +253,7 @@ public final class RegistrationStore {
         }
         long version = Math.max(holdings.operatorStatuses.word(id).version() + 1, now.epochMillis());
         holdings.operatorStatuses.set(
-                id, new Word(status, reason, version), Holdings.goneSince(stored, now), now.epochMillis());
+                id, new StatusOverride(status, reason, version), StoreState.goneSince(stored, now), now.epochMillis());
         if (stored != null) {
             holdings.change(stored, stored.instance());
         }
@@ -264,13 +265,13 @@ public final class RegistrationStore {
      * @param checked the instance as it was checked: nothing is kept where it is another one by now
      * @return what is held of it; absent where nothing was kept
      */
-    public Optional<Held> setVerdict(Instance checked, boolean failing, String reason, Now now) {
+    public Optional<InstanceSnapshot> setVerdict(Instance checked, boolean failing, String reason, Now now) {
         StoredInstance stored = holdings.find(checked.id());
         if (stored == null || !stored.isHome() || !stored.instance().isCheckedAs(checked)) {
             return Optional.empty();
         }
         long version = Math.max(stored.verdict().version() + 1, now.epochMillis());
-        holdings.verdict(stored, new Verdict(failing, reason, version));
+        holdings.verdict(stored, new HealthVerdict(failing, reason, version));
         return Optional.of(holdings.held(stored, now));
     }
 
@@ -289,8 +290,8 @@ public final class RegistrationStore {
      * been remembered long enough. An instance is handed out until the first tick after its lease's end.
      */
     public Expiry tick(Now now) {
-        List<Held> ended = new ArrayList<>();
-        List<Held> ending = new ArrayList<>();
+        List<InstanceSnapshot> ended = new ArrayList<>();
+        List<InstanceSnapshot> ending = new ArrayList<>();
         List<StoredInstance> due = holdings.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
         for (StoredInstance stored : due) {
             if (asksBeforeEnding && !stored.isEnding()) {
@@ -341,12 +342,12 @@ public final class RegistrationStore {
 
     /** The same for all entries, as a node by itself owns them, and each of a cluster of no more than k. */
     public void ownAll(boolean asks) {
-        own(Holdings.ALL, asks);
+        own(StoreState.ALL, asks);
     }
 
     /** Takes in what another node says; idempotent, and the same in whatever order changes come. */
-    public Outcome apply(Change change, Now now) {
-        Outcome outcome = copies.apply(change, now);
+    public ApplyOutcome apply(Change change, Now now) {
+        ApplyOutcome outcome = copies.apply(change, now);
         StoredInstance stored = holdings.find(change.id());
         if (stored != null) {
             holdings.confirm(stored);
@@ -355,11 +356,11 @@ public final class RegistrationStore {
     }
 
     /** The same from a node that may not have been told of the instance's end: it stays as doubtful as it was. */
-    public Outcome applyHearsay(Change change, Now now) {
+    public ApplyOutcome applyHearsay(Change change, Now now) {
         StoredInstance before = holdings.find(change.id());
         boolean confirmed = before != null && holdings.isConfirmed(before);
         long generation = before == null ? 0 : before.generation();
-        Outcome outcome = copies.apply(change, now);
+        ApplyOutcome outcome = copies.apply(change, now);
         StoredInstance after = holdings.find(change.id());
         if (after != null && !(confirmed && after.generation() == generation)) {
             holdings.doubt(after);
@@ -373,8 +374,8 @@ public final class RegistrationStore {
     }
 
     /** What is held of instances in a bucket without a record, and nobody has told of since all was doubted. */
-    public List<Held> unconfirmed(int bucket, Now now) {
-        List<Held> unconfirmed = new ArrayList<>();
+    public List<InstanceSnapshot> unconfirmed(int bucket, Now now) {
+        List<InstanceSnapshot> unconfirmed = new ArrayList<>();
         for (StoredInstance stored : holdings.sorted(bucket)) {
             if (!stored.isHome() && !holdings.isConfirmed(stored)) {
                 unconfirmed.add(holdings.held(stored, now));
@@ -384,13 +385,13 @@ public final class RegistrationStore {
     }
 
     /** What is held of an instance; for the writer. */
-    public Optional<Held> held(InstanceId id, Now now) {
+    public Optional<InstanceSnapshot> held(InstanceId id, Now now) {
         return Optional.ofNullable(holdings.find(id)).map(stored -> holdings.held(stored, now));
     }
 
     /** What is held of the instances in a bucket, in the order of their ids; for the writer. */
-    public List<Held> held(int bucket, Optional<InstanceId> after, Now now) {
-        List<Held> held = new ArrayList<>();
+    public List<InstanceSnapshot> held(int bucket, Optional<InstanceId> after, Now now) {
+        List<InstanceSnapshot> held = new ArrayList<>();
         for (StoredInstance stored : holdings.sorted(bucket)) {
             if (after.isEmpty() || stored.id().compareTo(after.get()) > 0) {
                 held.add(holdings.held(stored, now));
@@ -403,7 +404,7 @@ public final class RegistrationStore {
      * Hands what is held of the instances in a bucket to the visitor, in the order of their ids, until it declines one;
      * for the writer.
      */
-    public void visitHeld(int bucket, Optional<InstanceId> after, Now now, Predicate<Held> visitor) {
+    public void visitHeld(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
         for (StoredInstance stored : holdings.sorted(bucket)) {
             boolean behind = after.isEmpty() || stored.id().compareTo(after.get()) > 0;
             if (behind && !visitor.test(holdings.held(stored, now))) {
@@ -482,7 +483,7 @@ public final class RegistrationStore {
      *
      * @return whether an instance is registered under the entry, up or not
      */
-    public boolean forEachPeer(String entry, Consumer<? super Peer> peers) {
+    public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
         return holdings.postings.forEachOffered(entry, peers);
     }
 
@@ -506,7 +507,7 @@ public final class RegistrationStore {
         return holdings.postings.names().size();
     }
 
-    /** Grows whenever something changes that is {@linkplain Held held} in a bucket, but what is left of leases; for the writer. */
+    /** Grows whenever something changes that is {@linkplain InstanceSnapshot held} in a bucket, but what is left of leases; for the writer. */
     public long version(int bucket) {
         return holdings.version(bucket);
     }

@@ -48,7 +48,7 @@ final class SharedPosting implements Posting {
     }
 
     @Override
-    public void forEachOffered(Consumer<? super Peer> peers) {
+    public void forEachOffered(Consumer<? super InstanceView> peers) {
         for (int i = 0; i < size; i++) {
             instances[i].forEachOffered(peers);
         }

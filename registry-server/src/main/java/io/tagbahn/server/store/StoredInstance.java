@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.peer.Verdict;
+import io.tagbahn.peer.HealthVerdict;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +19,11 @@ final class StoredInstance implements Posting {
     private static final String[] NONE = {};
 
     /** What readers get; null while the instance is not handed out. */
-    private volatile @Nullable Peer offered;
+    private volatile @Nullable InstanceView offered;
 
     private Instance instance;
     /** Of the checks of the instance as it is. */
-    private Verdict verdict = Verdict.NONE;
+    private HealthVerdict verdict = HealthVerdict.NONE;
     /** All entries, where this node is a home; in the order of {@link Utf8#ORDER}, distinct, the name among them. */
     private String[] entries = NONE;
     /** Those under which the instance is found here, in the same order; the same array where that is all of them. */
@@ -41,14 +41,14 @@ final class StoredInstance implements Posting {
     private long changedAt;
 
     private long expiresNanos;
-    /** When {@link Leases} looks at the lease next; never later than its end. */
+    /** When {@link LeaseHeap} looks at the lease next; never later than its end. */
     private long dueNanos;
 
     private int leaseMillis;
     /** Which doubt about all that is held it has outlived. */
     private int confirmedAt;
 
-    /** Where {@link Leases} keeps this lease. */
+    /** Where {@link LeaseHeap} keeps this lease. */
     private int leasePosition;
 
     StoredInstance(Instance instance) {
@@ -63,11 +63,11 @@ final class StoredInstance implements Posting {
         return instance;
     }
 
-    Verdict verdict() {
+    HealthVerdict verdict() {
         return verdict;
     }
 
-    void verdict(Verdict newVerdict) {
+    void verdict(HealthVerdict newVerdict) {
         verdict = newVerdict;
     }
 
@@ -80,7 +80,7 @@ final class StoredInstance implements Posting {
         if (!instance.equals(newInstance)) {
             instance = newInstance; // else the peer would keep the one, and this the other
         }
-        Peer present = offered;
+        InstanceView present = offered;
         if (effective != InstanceStatus.UP || verdict.failing()) {
             offered = null;
             return present != null;
@@ -88,7 +88,7 @@ final class StoredInstance implements Posting {
         // A peer carries the forms that edges have made of it: keep it where nothing changed.
         boolean changed = present == null || !present.instance().equals(newInstance);
         if (changed) {
-            offered = new Peer(instance);
+            offered = new InstanceView(instance);
         }
         return changed;
     }
@@ -193,8 +193,8 @@ final class StoredInstance implements Posting {
     }
 
     @Override
-    public void forEachOffered(Consumer<? super Peer> peers) {
-        Peer peer = offered;
+    public void forEachOffered(Consumer<? super InstanceView> peers) {
+        InstanceView peer = offered;
         if (peer != null) {
             peers.accept(peer);
         }

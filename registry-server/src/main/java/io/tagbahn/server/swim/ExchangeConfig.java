@@ -18,9 +18,9 @@ public record ExchangeConfig(Duration interval, int concurrentMax, int wishesMax
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public ExchangeConfig {
-        Checks.range("exchange.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
-        Checks.range("exchange.concurrentMax", concurrentMax, 1, 64);
-        Checks.range("exchange.wishesMax", wishesMax, 1, 10_000);
-        Checks.range("exchange.timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(5));
+        Validation.range("exchange.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
+        Validation.range("exchange.concurrentMax", concurrentMax, 1, 64);
+        Validation.range("exchange.wishesMax", wishesMax, 1, 10_000);
+        Validation.range("exchange.timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(5));
     }
 }

@@ -21,13 +21,13 @@ public record GossipConfig(
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public GossipConfig {
-        Checks.range("gossip.interval", interval, Duration.ofMillis(10), Duration.ofMinutes(1));
-        Checks.range("gossip.fanout", fanout, 1, 64);
-        Checks.range("gossip.retransmit", retransmit, 1, 64);
+        Validation.range("gossip.interval", interval, Duration.ofMillis(10), Duration.ofMinutes(1));
+        Validation.range("gossip.fanout", fanout, 1, 64);
+        Validation.range("gossip.retransmit", retransmit, 1, 64);
         // Header and largest claim have to fit.
-        Checks.range("gossip.packetBytesMax", packetBytesMax, 1_350, 60_000);
-        Checks.range("gossip.claimsMax", claimsMax, 16, 1_000_000);
-        Checks.range("gossip.toDead", toDead, Duration.ZERO, Duration.ofHours(1));
+        Validation.range("gossip.packetBytesMax", packetBytesMax, 1_350, 60_000);
+        Validation.range("gossip.claimsMax", claimsMax, 16, 1_000_000);
+        Validation.range("gossip.toDead", toDead, Duration.ZERO, Duration.ofHours(1));
     }
 
     /** How often each member sends a claim among {@code members} live ones. */

@@ -21,12 +21,12 @@ public record HealConfig(
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public HealConfig {
-        Checks.range("heal.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
-        Checks.range("heal.probes", probes, 0, 64);
-        Checks.range("heal.seedInterval", seedInterval, Duration.ofMillis(600), Duration.ofHours(24));
-        Checks.range("heal.shown", shown, Duration.ZERO, Duration.ofDays(7));
-        Checks.range("heal.remembered", remembered, shown, Duration.ofDays(30));
-        Checks.range("heal.rememberedMax", rememberedMax, 0, 1_000_000);
+        Validation.range("heal.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
+        Validation.range("heal.probes", probes, 0, 64);
+        Validation.range("heal.seedInterval", seedInterval, Duration.ofMillis(600), Duration.ofHours(24));
+        Validation.range("heal.shown", shown, Duration.ZERO, Duration.ofDays(7));
+        Validation.range("heal.remembered", remembered, shown, Duration.ofDays(30));
+        Validation.range("heal.rememberedMax", rememberedMax, 0, 1_000_000);
     }
 
     /** With another time in the list; what is listed is remembered as well. */

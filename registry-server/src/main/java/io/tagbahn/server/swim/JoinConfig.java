@@ -19,9 +19,9 @@ public record JoinConfig(Duration retryMin, Duration retryMax, Duration amongJoi
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public JoinConfig {
-        Checks.range("join.retryMin", retryMin, Duration.ofMillis(10), Duration.ofMinutes(1));
-        Checks.range("join.retryMax", retryMax, retryMin, Duration.ofMinutes(10));
-        Checks.range("join.amongJoinersAfter", amongJoinersAfter, Duration.ZERO, aloneAfter);
-        Checks.range("join.aloneAfter", aloneAfter, Duration.ZERO, Duration.ofDays(1));
+        Validation.range("join.retryMin", retryMin, Duration.ofMillis(10), Duration.ofMinutes(1));
+        Validation.range("join.retryMax", retryMax, retryMin, Duration.ofMinutes(10));
+        Validation.range("join.amongJoinersAfter", amongJoinersAfter, Duration.ZERO, aloneAfter);
+        Validation.range("join.aloneAfter", aloneAfter, Duration.ZERO, Duration.ofDays(1));
     }
 }

@@ -25,11 +25,11 @@ final class Joiner {
     private static final Logger log = LoggerFactory.getLogger(Joiner.class);
 
     private final JoinConfig config;
-    private final Self self;
+    private final LocalMember self;
     private final List<String> seeds;
     private final List<HostPort> remembered;
     private final Outbox outbox;
-    private final Wishes wishes;
+    private final PendingWork wishes;
     private final RandomGenerator random;
     private final Set<HostPort> tried = new HashSet<>();
     private List<HostPort> candidates = new ArrayList<>();
@@ -42,11 +42,11 @@ final class Joiner {
 
     Joiner(
             JoinConfig config,
-            Self self,
+            LocalMember self,
             List<String> seeds,
             List<HostPort> remembered,
             Outbox outbox,
-            Wishes wishes,
+            PendingWork wishes,
             RandomGenerator random) {
         this.config = config;
         this.self = self;
@@ -126,7 +126,7 @@ final class Joiner {
     }
 
     private void belongs() {
-        self.enter(Self.Phase.MEMBER);
+        self.enter(LocalMember.Phase.MEMBER);
         outbox.add(new Effect.Joined(false));
     }
 
@@ -155,7 +155,7 @@ final class Joiner {
     }
 
     private void alone() {
-        self.enter(Self.Phase.MEMBER);
+        self.enter(LocalMember.Phase.MEMBER);
         outbox.add(new Effect.Joined(true));
     }
 

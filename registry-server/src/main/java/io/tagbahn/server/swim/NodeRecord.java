@@ -29,32 +29,32 @@ public record NodeRecord(
 
     /** @throws InvalidArgument where a field is out of range or the whole is too large for a datagram */
     public NodeRecord {
-        int bytes = Checks.text("id", id, 1, CodecLimits.ID_BYTES_MAX);
-        Checks.range("run", run, 0, Long.MAX_VALUE);
-        Checks.range("weight", weight, 1, 10_000);
-        Checks.range("metadata", metadata.size(), 0, CodecLimits.METADATA_ENTRIES_MAX);
+        int bytes = Validation.text("id", id, 1, CodecLimits.ID_BYTES_MAX);
+        Validation.range("run", run, 0, Long.MAX_VALUE);
+        Validation.range("weight", weight, 1, 10_000);
+        Validation.range("metadata", metadata.size(), 0, CodecLimits.METADATA_ENTRIES_MAX);
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            bytes += 6 + Checks.text("metadata key", entry.getKey(), 1, CodecLimits.METADATA_BYTES_MAX);
-            bytes += Checks.text("metadata." + entry.getKey(), entry.getValue(), 0, CodecLimits.METADATA_BYTES_MAX);
+            bytes += 6 + Validation.text("metadata key", entry.getKey(), 1, CodecLimits.METADATA_BYTES_MAX);
+            bytes += Validation.text("metadata." + entry.getKey(), entry.getValue(), 0, CodecLimits.METADATA_BYTES_MAX);
         }
         bytes += placeBytes(locality)
                 + gossip.toString().length()
                 + api.toString().length()
                 + 64;
-        Checks.range("record bytes", bytes, 0, CodecLimits.RECORD_BYTES_MAX);
+        Validation.range("record bytes", bytes, 0, CodecLimits.RECORD_BYTES_MAX);
         // Sorted, so that the same record has the same bytes everywhere.
         metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
     }
 
     private static int placeBytes(Locality locality) {
         return locality.node()
-                        .map(name -> Checks.text("node", name, 1, Locality.BYTES_MAX))
+                        .map(name -> Validation.text("node", name, 1, Locality.BYTES_MAX))
                         .orElse(0)
                 + locality.zone()
-                        .map(name -> Checks.text("zone", name, 1, Locality.BYTES_MAX))
+                        .map(name -> Validation.text("zone", name, 1, Locality.BYTES_MAX))
                         .orElse(0)
                 + locality.region()
-                        .map(name -> Checks.text("region", name, 1, Locality.BYTES_MAX))
+                        .map(name -> Validation.text("region", name, 1, Locality.BYTES_MAX))
                         .orElse(0);
     }
 

@@ -22,11 +22,11 @@ public record ProbeConfig(
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public ProbeConfig {
-        Checks.range("probe.interval", interval, Duration.ofMillis(10), Duration.ofMinutes(1));
-        Checks.range("probe.timeout", timeout, Duration.ofMillis(1), interval);
-        Checks.range("probe.indirect", indirect, 0, 16);
-        Checks.range("probe.healthMax", healthMax, 0, 100);
-        Checks.range("probe.concurrentMax", concurrentMax, 1, 1_000);
-        Checks.range("probe.lateAfter", lateAfter, Duration.ofMillis(1), Duration.ofMinutes(1));
+        Validation.range("probe.interval", interval, Duration.ofMillis(10), Duration.ofMinutes(1));
+        Validation.range("probe.timeout", timeout, Duration.ofMillis(1), interval);
+        Validation.range("probe.indirect", indirect, 0, 16);
+        Validation.range("probe.healthMax", healthMax, 0, 100);
+        Validation.range("probe.concurrentMax", concurrentMax, 1, 1_000);
+        Validation.range("probe.lateAfter", lateAfter, Duration.ofMillis(1), Duration.ofMinutes(1));
     }
 }

@@ -26,12 +26,12 @@ public record SuspicionConfig(
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public SuspicionConfig {
-        Checks.range("suspicion.unit", unit, Duration.ofMillis(10), Duration.ofMinutes(1));
-        Checks.range("suspicion.minMultiplier", minMultiplier, 1, 100);
-        Checks.range("suspicion.maxMultiplier", maxMultiplier, 1, 100);
-        Checks.range("suspicion.confirmations", confirmations, 0, 16);
-        Checks.range("suspicion.refusedMultiplier", refusedMultiplier, 1, minMultiplier);
-        Checks.range("suspicion.refusedMaxMultiplier", refusedMaxMultiplier, 1, maxMultiplier);
+        Validation.range("suspicion.unit", unit, Duration.ofMillis(10), Duration.ofMinutes(1));
+        Validation.range("suspicion.minMultiplier", minMultiplier, 1, 100);
+        Validation.range("suspicion.maxMultiplier", maxMultiplier, 1, 100);
+        Validation.range("suspicion.confirmations", confirmations, 0, 16);
+        Validation.range("suspicion.refusedMultiplier", refusedMultiplier, 1, minMultiplier);
+        Validation.range("suspicion.refusedMaxMultiplier", refusedMaxMultiplier, 1, maxMultiplier);
     }
 
     /** The shortest time among {@code members} live ones, in nanoseconds. */

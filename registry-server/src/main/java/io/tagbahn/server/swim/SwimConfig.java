@@ -21,8 +21,8 @@ public record SwimConfig(
 
     /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
     public SwimConfig {
-        Checks.text("cluster", cluster, 1, CodecLimits.CLUSTER_BYTES_MAX);
-        Checks.range("membersMax", membersMax, 2, CodecLimits.LIVE_MAX);
+        Validation.text("cluster", cluster, 1, CodecLimits.CLUSTER_BYTES_MAX);
+        Validation.range("membersMax", membersMax, 2, CodecLimits.LIVE_MAX);
     }
 
     /** The same, with other largest datagrams. */

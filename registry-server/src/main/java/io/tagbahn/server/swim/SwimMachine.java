@@ -27,20 +27,20 @@ public final class SwimMachine {
     private static final long IDLE_NANOS = 3_600_000_000_000L;
 
     private final SwimConfig config;
-    private final Self self;
+    private final LocalMember self;
     private final Counters counters = new Counters();
     private final LocalHealth health;
     private final MemberTable table;
     private final GossipQueue gossip;
     private final Outbox outbox;
-    private final Wishes wishes;
-    private final Inquest inquest;
-    private final Ledger ledger;
-    private final Prober prober;
-    private final Relays relays;
-    private final Exchanger exchanger;
+    private final PendingWork wishes;
+    private final DeathVerification inquest;
+    private final MembershipRules ledger;
+    private final FailureDetector prober;
+    private final IndirectProbes relays;
+    private final PushPull exchanger;
     private final Joiner joiner;
-    private final Healer healer;
+    private final PartitionHealer healer;
     private final long originNanos;
     private long nowNanos;
     private long wakeNanos = Long.MAX_VALUE;
@@ -65,19 +65,20 @@ public final class SwimMachine {
             long originNanos) {
         this.config = config;
         this.originNanos = originNanos;
-        this.self = new Self(node, incarnation);
+        this.self = new LocalMember(node, incarnation);
         this.health = new LocalHealth(config.probe().healthMax());
         this.table = new MemberTable(config.heal().rememberedMax(), random);
         this.gossip = new GossipQueue(config.gossip().claimsMax(), counters);
         this.outbox = new Outbox(config, node.id(), gossip, counters);
-        this.wishes = new Wishes(config.exchange().wishesMax());
-        this.inquest = new Inquest(config, self, table, outbox);
-        this.ledger = new Ledger(config, self, table, gossip, outbox, health, wishes, inquest, random, counters);
-        this.prober = new Prober(config, self, table, outbox, health, wishes, random, counters);
-        this.relays = new Relays(config.probe(), outbox, random);
+        this.wishes = new PendingWork(config.exchange().wishesMax());
+        this.inquest = new DeathVerification(config, self, table, outbox);
+        this.ledger =
+                new MembershipRules(config, self, table, gossip, outbox, health, wishes, inquest, random, counters);
+        this.prober = new FailureDetector(config, self, table, outbox, health, wishes, random, counters);
+        this.relays = new IndirectProbes(config.probe(), outbox, random);
         this.joiner = new Joiner(config.join(), self, seeds, remembered, outbox, wishes, random);
-        this.exchanger = new Exchanger(config, self, table, ledger, outbox, wishes, joiner, random, counters);
-        this.healer = new Healer(config.heal(), self, table, ledger, outbox, wishes, seeds, random);
+        this.exchanger = new PushPull(config, self, table, ledger, outbox, wishes, joiner, random, counters);
+        this.healer = new PartitionHealer(config.heal(), self, table, ledger, outbox, wishes, seeds, random);
     }
 
     /** Begins; to be called once, before anything else. */
@@ -96,10 +97,10 @@ public final class SwimMachine {
     /** Does what is due. */
     public List<Effect> tick(long now) {
         enter(now);
-        if (self.phase() == Self.Phase.STOPPED) {
+        if (self.phase() == LocalMember.Phase.STOPPED) {
             return leave();
         }
-        for (Verdict verdict : prober.tick(nowNanos)) {
+        for (FailedProbe verdict : prober.tick(nowNanos)) {
             ledger.accuse(verdict.target(), verdict.evidence(), nowNanos);
         }
         relays.tick(nowNanos);
@@ -126,7 +127,7 @@ public final class SwimMachine {
             counters.increment(SwimCounter.BAD_MESSAGES);
         } else if (!packet.get().cluster().equals(config.cluster())) {
             counters.increment(SwimCounter.FOREIGN_MESSAGES);
-        } else if (self.phase() != Self.Phase.STOPPED) {
+        } else if (self.phase() != LocalMember.Phase.STOPPED) {
             hear(packet.get(), from);
         }
         return leave();
@@ -189,7 +190,7 @@ public final class SwimMachine {
     public List<Effect> accept(HostPort from, byte[] bytes, long now) {
         enter(now);
         Optional<StreamMessage> message = decoded(bytes);
-        if (message.isPresent() && self.phase() != Self.Phase.STOPPED) {
+        if (message.isPresent() && self.phase() != LocalMember.Phase.STOPPED) {
             exchanger.accept(from, message.get(), nowNanos);
         }
         return leave();
@@ -202,9 +203,9 @@ public final class SwimMachine {
         if (message.isEmpty()) {
             fail(stream, StreamFailure.OTHER);
             outbox.add(new Effect.CloseStream(stream));
-        } else if (self.phase() != Self.Phase.STOPPED && inquest.isAsked(stream)) {
+        } else if (self.phase() != LocalMember.Phase.STOPPED && inquest.isAsked(stream)) {
             inquest.answered(stream, message.get(), nowNanos).ifPresent(ledger::heldDead);
-        } else if (self.phase() != Self.Phase.STOPPED && !prober.answered(stream, message.get())) {
+        } else if (self.phase() != LocalMember.Phase.STOPPED && !prober.answered(stream, message.get())) {
             exchanger.answered(stream, message.get(), nowNanos);
         }
         return leave();
@@ -260,7 +261,7 @@ public final class SwimMachine {
         if (self.takesPart()) {
             ledger.describe(self.node().withMetadata(metadata));
             // Gossip misses one now and then, and what this says may decide who is asked for what.
-            for (MemberEntry entry : table.draw(Exchanger.TOLD_DIRECTLY_MAX, entry -> true)) {
+            for (MemberEntry entry : table.draw(PushPull.TOLD_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), self.claim());
             }
         }
@@ -271,10 +272,10 @@ public final class SwimMachine {
     public List<Effect> leaveCluster(long now) {
         enter(now);
         if (self.takesPart()) {
-            self.enter(Self.Phase.LEAVING);
+            self.enter(LocalMember.Phase.LEAVING);
             Claim.Left left = new Claim.Left(self.id(), self.incarnation());
             gossip.put(left);
-            for (MemberEntry entry : table.draw(Exchanger.TOLD_DIRECTLY_MAX, entry -> true)) {
+            for (MemberEntry entry : table.draw(PushPull.TOLD_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), left);
             }
             leaveUntilNanos =
@@ -306,12 +307,12 @@ public final class SwimMachine {
                 }
             }
         }
-        if (self.phase() == Self.Phase.LEAVING) {
+        if (self.phase() == LocalMember.Phase.LEAVING) {
             leaveRounds++;
             boolean spread = leaveRounds >= LEAVE_ROUNDS_MIN
                     && gossip.told(self.id(), outbox.transmitsMax()) >= outbox.transmitsMax();
             if (table.liveCount() == 0 || spread || nowNanos >= leaveUntilNanos) {
-                self.enter(Self.Phase.STOPPED);
+                self.enter(LocalMember.Phase.STOPPED);
                 outbox.add(new Effect.LeaveSpread());
             }
         }
@@ -334,7 +335,7 @@ public final class SwimMachine {
     }
 
     private List<Effect> leave() {
-        wakeNanos = self.phase() == Self.Phase.STOPPED ? Long.MAX_VALUE : Math.max(nowNanos, nextNanos());
+        wakeNanos = self.phase() == LocalMember.Phase.STOPPED ? Long.MAX_VALUE : Math.max(nowNanos, nextNanos());
         return outbox.flush();
     }
 
@@ -347,7 +348,7 @@ public final class SwimMachine {
             next = Math.min(next, joiner.nextNanos());
             next = Math.min(next, healer.nextNanos());
         }
-        boolean news = !gossip.isEmpty() || self.phase() == Self.Phase.LEAVING;
+        boolean news = !gossip.isEmpty() || self.phase() == LocalMember.Phase.LEAVING;
         return news ? Math.min(next, gossipAtNanos) : next;
     }
 
@@ -394,7 +395,7 @@ public final class SwimMachine {
 
     /** Whether this node belongs to a cluster, be it one of its own. */
     public boolean joined() {
-        return self.phase() == Self.Phase.MEMBER;
+        return self.phase() == LocalMember.Phase.MEMBER;
     }
 
     /** The local health score: 0 where this node finds itself in good health. */

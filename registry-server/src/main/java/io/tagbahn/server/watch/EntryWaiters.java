@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.Timer;
+import io.tagbahn.server.cluster.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +47,7 @@ final class EntryWaiters {
         }
         Waiter waiter = new Waiter(woken);
         waiting.add(waiter);
-        Timer.Scheduled end = thread.later(wait, () -> {
+        Scheduler.Scheduled end = thread.later(wait, () -> {
             if (waiting.remove(waiter)) {
                 woken.complete(false);
             }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.FoundEntries;
-import io.tagbahn.server.cluster.FoundMatches;
+import io.tagbahn.server.cluster.LookupResult;
+import io.tagbahn.server.cluster.SemanticLookupResult;
 import io.tagbahn.server.store.ContentHash;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +33,7 @@ public sealed interface WatchAnswer {
     }
 
     /** Who is found under entries. */
-    record Found(FoundEntries found, String token) implements WatchAnswer {
+    record Found(LookupResult found, String token) implements WatchAnswer {
 
         @Override
         public boolean degraded() {
@@ -48,7 +48,7 @@ public sealed interface WatchAnswer {
         @Override
         public long bytes() {
             long bytes = FIXED_BYTES;
-            for (List<Peer> peers : found.peers()) {
+            for (List<InstanceView> peers : found.peers()) {
                 bytes += WatchAnswer.bytes(peers);
             }
             return bytes;
@@ -61,7 +61,7 @@ public sealed interface WatchAnswer {
     }
 
     /** Who is found by meaning. */
-    record Matched(FoundMatches found, String token) implements WatchAnswer {
+    record Matched(SemanticLookupResult found, String token) implements WatchAnswer {
 
         @Override
         public boolean degraded() {
@@ -76,7 +76,7 @@ public sealed interface WatchAnswer {
         @Override
         public long bytes() {
             long bytes = FIXED_BYTES;
-            for (FoundMatches.Found each : found.found()) {
+            for (SemanticLookupResult.Found each : found.found()) {
                 bytes += FIXED_BYTES + 2L * each.match().tag().length() + WatchAnswer.bytes(each.peers());
                 for (String axiom : each.match().explanation()) {
                     bytes += FIXED_BYTES + 2L * axiom.length();
@@ -86,18 +86,18 @@ public sealed interface WatchAnswer {
         }
     }
 
-    static WatchAnswer of(FoundEntries found) {
+    static WatchAnswer of(LookupResult found) {
         long hash = 1;
-        for (List<Peer> peers : found.peers()) {
+        for (List<InstanceView> peers : found.peers()) {
             hash = ContentHash.mixed(hash, hash(peers));
         }
         return new Found(found, token(hash));
     }
 
     /** The diagnostics and the version of the ontologies are no part of what a reader waits for. */
-    static WatchAnswer of(FoundMatches found) {
+    static WatchAnswer of(SemanticLookupResult found) {
         long hash = 2;
-        for (FoundMatches.Found each : found.found()) {
+        for (SemanticLookupResult.Found each : found.found()) {
             hash = ContentHash.mixed(hash, ContentHash.of(each.match().tag()));
             hash = ContentHash.mixed(hash, ContentHash.of(each.match().degree().name()));
             hash = ContentHash.mixed(hash, each.match().distance());
@@ -109,16 +109,16 @@ public sealed interface WatchAnswer {
         return new Matched(found, token(hash));
     }
 
-    private static long bytes(List<Peer> peers) {
+    private static long bytes(List<InstanceView> peers) {
         long bytes = FIXED_BYTES;
-        for (Peer peer : peers) {
+        for (InstanceView peer : peers) {
             bytes += FIXED_BYTES + peer.encodedBytesMax();
         }
         return bytes;
     }
 
     /** Whatever the order in which nodes name them. */
-    private static long hash(List<Peer> peers) {
+    private static long hash(List<InstanceView> peers) {
         List<Long> hashes = new ArrayList<>(peers.size());
         peers.forEach(peer -> hashes.add(ContentHash.of(peer.instance())));
         Collections.sort(hashes);

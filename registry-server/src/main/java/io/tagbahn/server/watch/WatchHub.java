@@ -8,8 +8,8 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.peer.LoggedChange;
 import io.tagbahn.server.cluster.ChangeFeed;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.Timer;
-import io.tagbahn.server.cluster.TimerThread;
+import io.tagbahn.server.cluster.Scheduler;
+import io.tagbahn.server.cluster.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -63,13 +63,13 @@ public final class WatchHub implements AutoCloseable {
     private final LongSupplier ticker;
     private final WatchThread thread;
     private final ChangeFeed feed;
-    private final NotedChanges noted = new NotedChanges();
+    private final PendingChanges noted = new PendingChanges();
     private final EntryWaiters entryWaiters;
 
     // Of the thread only.
-    private final Map<WatchTarget, Watched> watched = new HashMap<>();
+    private final Map<WatchTarget, Subscription> watched = new HashMap<>();
     private final WatchIndex index = new WatchIndex();
-    private final LinkedHashSet<Watched> due = new LinkedHashSet<>();
+    private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private String closureVersion = "";
     private int asked;
     private int readers;
@@ -80,19 +80,19 @@ public final class WatchHub implements AutoCloseable {
 
     /** @param cluster is asked like by any caller */
     public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker) {
-        this(cluster, terms, ticker, new TimerThread("watches"));
+        this(cluster, terms, ticker, new ThreadScheduler("watches"));
     }
 
-    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, TimerThread thread) {
+    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, ThreadScheduler thread) {
         this(cluster, terms, ticker, thread, thread::close);
     }
 
     /** @param timer by which all is done, one task at a time; it is not closed by this */
-    public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Timer timer) {
+    public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Scheduler timer) {
         this(cluster, terms, ticker, timer, () -> {});
     }
 
-    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Timer timer, Runnable endTimer) {
+    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Scheduler timer, Runnable endTimer) {
         this.cluster = cluster;
         this.terms = terms;
         this.ticker = ticker;
@@ -138,14 +138,14 @@ public final class WatchHub implements AutoCloseable {
      * @return without an answer where none came in time
      */
     public CompletionStage<Told> watch(WatchTarget target, Optional<String> token, Duration wait, Duration patience) {
-        Watched.Reader reader = new Watched.Reader(token, wait, patience);
+        Subscription.Reader reader = new Subscription.Reader(token, wait, patience);
         thread.submit(reader.told, () -> arrive(target, reader));
         return reader.told;
     }
 
-    public CompletionStage<WatchFigures> figures() {
-        CompletableFuture<WatchFigures> figures = new CompletableFuture<>();
-        thread.submit(figures, () -> figures.complete(new WatchFigures(watched.size(), readers, bytes)));
+    public CompletionStage<WatchStats> figures() {
+        CompletableFuture<WatchStats> figures = new CompletableFuture<>();
+        thread.submit(figures, () -> figures.complete(new WatchStats(watched.size(), readers, bytes)));
         return figures;
     }
 
@@ -174,12 +174,12 @@ public final class WatchHub implements AutoCloseable {
         return woken;
     }
 
-    private void arrive(WatchTarget target, Watched.Reader reader) {
+    private void arrive(WatchTarget target, Subscription.Reader reader) {
         if (stopping) {
             reader.told.completeExceptionally(WatchThread.stopping());
             return;
         }
-        Watched of = watched.get(target);
+        Subscription of = watched.get(target);
         if (isFull() || (of == null && !hasRoomFor(target))) {
             reader.told.completeExceptionally(tooMany());
             return;
@@ -190,13 +190,13 @@ public final class WatchHub implements AutoCloseable {
             of.degraded = false; // what was lacking when it was asked last is long ago
         }
         if (of == null) {
-            of = new Watched(target);
+            of = new Subscription(target);
             watched.put(target, of);
             bytes += target.bytes();
             index.add(target);
             due.add(of);
         }
-        Watched question = of;
+        Subscription question = of;
         readers++;
         question.readers.add(reader);
         reader.end =
@@ -226,7 +226,7 @@ public final class WatchHub implements AutoCloseable {
         return new Overloaded("too many watches at this node", Signal.TRY_ELSEWHERE, Optional.empty());
     }
 
-    private void tell(Watched question, Watched.Reader reader, WatchAnswer answer) {
+    private void tell(Subscription question, Subscription.Reader reader, WatchAnswer answer) {
         reader.looked = true;
         if (!reader.token.equals(Optional.of(answer.token()))) {
             leave(question, reader);
@@ -236,7 +236,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private void timeOut(Watched question, Watched.Reader reader) {
+    private void timeOut(Subscription question, Subscription.Reader reader) {
         Duration left = reader.patience.minus(reader.wait);
         boolean isKnown = reader.looked && question.failure == null;
         if (!isKnown && !reader.over && left.compareTo(Duration.ZERO) > 0 && reader.token.isPresent()) {
@@ -255,7 +255,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private void leave(Watched question, Watched.Reader reader) {
+    private void leave(Subscription question, Subscription.Reader reader) {
         if (question.readers.remove(reader)) {
             readers--;
             if (reader.end != null) {
@@ -272,7 +272,7 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private void takeChanges() {
-        NotedChanges.Taken taken = noted.take();
+        PendingChanges.Taken taken = noted.take();
         if (taken.anything()) {
             due.addAll(watched.values());
         } else {
@@ -295,7 +295,7 @@ public final class WatchHub implements AutoCloseable {
 
     private void addDue(Collection<? extends WatchTarget> targets) {
         for (WatchTarget target : targets) {
-            Watched question = watched.get(target);
+            Subscription question = watched.get(target);
             if (question != null) {
                 due.add(question);
             }
@@ -317,8 +317,8 @@ public final class WatchHub implements AutoCloseable {
             lookedNanos = nowNanos;
             due.addAll(watched.values());
         }
-        for (Iterator<Watched> each = watched.values().iterator(); each.hasNext(); ) {
-            Watched question = each.next();
+        for (Iterator<Subscription> each = watched.values().iterator(); each.hasNext(); ) {
+            Subscription question = each.next();
             if (question.readers.isEmpty() && !question.asking && nowNanos - question.idleSinceNanos > KEPT.toNanos()) {
                 each.remove();
                 keep(question, null);
@@ -334,12 +334,12 @@ public final class WatchHub implements AutoCloseable {
 
     /** Asks what is due, as far as it may. */
     private void ask() {
-        List<Watched> now = new ArrayList<>();
+        List<Subscription> now = new ArrayList<>();
         long nowNanos = ticker.getAsLong();
         long mergedNanos = Math.min(MERGED_MAX.toNanos(), MERGED.toNanos() + readers * MERGED_PER_READER.toNanos());
         boolean early = false;
-        for (Iterator<Watched> each = due.iterator(); each.hasNext() && asked + now.size() < ASKED_MAX; ) {
-            Watched question = each.next();
+        for (Iterator<Subscription> each = due.iterator(); each.hasNext() && asked + now.size() < ASKED_MAX; ) {
+            Subscription question = each.next();
             boolean isEarly = question.answer != null && nowNanos - question.askedNanos < mergedNanos;
             if (isEarly && !question.asking && !question.readers.isEmpty()) {
                 early = true;
@@ -364,7 +364,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private void ask(Watched question) {
+    private void ask(Subscription question) {
         asked++;
         question.asking = true;
         question.again = false;
@@ -390,7 +390,7 @@ public final class WatchHub implements AutoCloseable {
         throw new IllegalArgumentException("no such target: " + target);
     }
 
-    private void answered(Watched question, @Nullable WatchAnswer answer, @Nullable Throwable error) {
+    private void answered(Subscription question, @Nullable WatchAnswer answer, @Nullable Throwable error) {
         asked--;
         question.asking = false;
         long nowNanos = ticker.getAsLong();
@@ -404,14 +404,14 @@ public final class WatchHub implements AutoCloseable {
         ask();
     }
 
-    private void take(Watched question, WatchAnswer answer, long nowNanos) {
+    private void take(Subscription question, WatchAnswer answer, long nowNanos) {
         question.failure = null;
         question.behind = answer.degraded() && isHeldBack(question, nowNanos);
         question.degraded = answer.degraded();
         if (!question.behind) {
             keep(question, answer);
         }
-        for (Watched.Reader reader : List.copyOf(question.readers)) {
+        for (Subscription.Reader reader : List.copyOf(question.readers)) {
             boolean isOlder = reader.late && question.again && !answer.degraded();
             reader.late = false;
             if (!isOlder && (!question.behind || reader.token.isEmpty())) {
@@ -428,14 +428,14 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** Keeps an answer for who comes next, where there is room for it. */
-    private void keep(Watched question, @Nullable WatchAnswer answer) {
+    private void keep(Subscription question, @Nullable WatchAnswer answer) {
         bytes -= question.answer == null ? 0 : question.answer.bytes();
         question.answer = answer != null && bytes + answer.bytes() <= terms.bytesMax() ? answer : null;
         bytes += question.answer == null ? 0 : question.answer.bytes();
     }
 
     /** To one who holds a complete answer, one that lacks something for a moment would look as if that were gone. */
-    private static boolean isHeldBack(Watched question, long nowNanos) {
+    private static boolean isHeldBack(Subscription question, long nowNanos) {
         if (!question.degraded) {
             question.degradedSinceNanos = nowNanos;
         }
@@ -451,11 +451,11 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** What can't be asked for a moment holds up those who have an answer; what can never be asked is told to all. */
-    private void failed(Watched question, Throwable failure) {
+    private void failed(Subscription question, Throwable failure) {
         boolean isForGood = failure instanceof InvalidArgument;
         question.behind = true;
         question.failure = failure;
-        for (Watched.Reader reader : List.copyOf(question.readers)) {
+        for (Subscription.Reader reader : List.copyOf(question.readers)) {
             if (isForGood || reader.token.isEmpty()) {
                 leave(question, reader);
                 reader.told.completeExceptionally(failure);
@@ -466,7 +466,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private void askLater(Watched question, Duration delay) {
+    private void askLater(Subscription question, Duration delay) {
         thread.soon(delay, () -> {
             if (watched.get(question.target) == question) {
                 due.add(question);
@@ -486,8 +486,8 @@ public final class WatchHub implements AutoCloseable {
 
     private void stop() {
         stopping = true;
-        for (Watched question : watched.values()) {
-            for (Watched.Reader reader : List.copyOf(question.readers)) {
+        for (Subscription question : watched.values()) {
+            for (Subscription.Reader reader : List.copyOf(question.readers)) {
                 leave(question, reader);
                 reader.told.completeExceptionally(WatchThread.stopping());
             }

@@ -2,7 +2,7 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.cluster.Timer;
+import io.tagbahn.server.cluster.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,13 +18,13 @@ final class WatchThread {
     private static final Duration NOW = Duration.ZERO;
     private static final Logger log = LoggerFactory.getLogger(WatchThread.class);
 
-    private final Timer timer;
+    private final Scheduler timer;
     private final Runnable endTimer;
     /** Guarded by this, so that the task that comes last is certainly behind all others. */
     private boolean closed;
 
     /** @param endTimer what is done once the last task has run */
-    WatchThread(Timer timer, Runnable endTimer) {
+    WatchThread(Scheduler timer, Runnable endTimer) {
         this.timer = timer;
         this.endTimer = endTimer;
     }
@@ -53,7 +53,7 @@ final class WatchThread {
         timer.after(delay, () -> safely(task));
     }
 
-    Timer.Scheduled later(Duration delay, Runnable task) {
+    Scheduler.Scheduled later(Duration delay, Runnable task) {
         return timer.after(delay, () -> safely(task));
     }
 

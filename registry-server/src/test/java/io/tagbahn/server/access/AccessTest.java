@@ -115,12 +115,12 @@ class AccessTest {
     @Test
     void whoShowsNothingIsNobodyUnlessReadingIsFree() {
         Principal nobody = access.caller(Optional.empty());
-        assertRefused(() -> Demands.READ.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
-        assertRefused(() -> Demands.ANY_TOKEN.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
+        assertRefused(() -> Permissions.READ.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
+        assertRefused(() -> Permissions.ANY_TOKEN.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
         Access reading = new Access(AccessMode.TOKENS, true, () -> tokens, () -> true, () -> now);
         Principal reader = reading.caller(Optional.empty());
-        Demands.READ.check(reader, Closure::empty);
-        assertRefused(() -> Demands.REGISTER.check(reader, Closure::empty), Unauthorized.Reason.NO_TOKEN);
+        Permissions.READ.check(reader, Closure::empty);
+        assertRefused(() -> Permissions.REGISTER.check(reader, Closure::empty), Unauthorized.Reason.NO_TOKEN);
     }
 
     @Test

@@ -184,7 +184,7 @@ final class LoopAdmissionTest {
         for (int call = 0; call < CAPACITY; call++) {
             boolean old = call % 50 == 0;
             assertThat(admission.decide(Criticality.NORMAL, old ? 10 * SECOND : 0, (long) (call * ANSWER_NANOS)))
-                    .isEqualTo(old ? Decision.LATE : Decision.ADMITTED);
+                    .isEqualTo(old ? AdmissionDecision.LATE : AdmissionDecision.ADMITTED);
         }
     }
 
@@ -195,7 +195,7 @@ final class LoopAdmissionTest {
 
         for (int call = 0; call < 100; call++) {
             assertThat(loop.admission().decide(Criticality.NORMAL, SECOND / 1_000, 3 * SECOND))
-                    .isEqualTo(Decision.ADMITTED);
+                    .isEqualTo(AdmissionDecision.ADMITTED);
         }
         assertThat(loop.admission().isShedding()).isTrue();
     }

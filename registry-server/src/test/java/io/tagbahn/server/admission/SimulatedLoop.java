@@ -145,8 +145,8 @@ final class SimulatedLoop {
     private void begin(Call call, int connection, long unreadSinceNanos) {
         Tally tally = tally(call.criticality());
         tally.offered++;
-        Decision decision = admission.decide(call.criticality(), nowNanos - unreadSinceNanos, nowNanos);
-        if (enforced && decision != Decision.ADMITTED) {
+        AdmissionDecision decision = admission.decide(call.criticality(), nowNanos - unreadSinceNanos, nowNanos);
+        if (enforced && decision != AdmissionDecision.ADMITTED) {
             nowNanos += (long) refusalNanos;
             return;
         }

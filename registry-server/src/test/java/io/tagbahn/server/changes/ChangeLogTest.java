@@ -20,7 +20,8 @@ class ChangeLogTest {
     private static final int READ_CHARS_MAX = 1_000;
 
     private long nowNanos = 17;
-    private final ChangeLog log = new ChangeLog(4, new Keeping(CHANGES_MAX, BYTES_MAX, READ_CHARS_MAX), () -> nowNanos);
+    private final ChangeLog log =
+            new ChangeLog(4, new Retention(CHANGES_MAX, BYTES_MAX, READ_CHARS_MAX), () -> nowNanos);
 
     private static List<String> entries(int from, int to) {
         return IntStream.range(from, to).mapToObj(i -> "e" + i).toList();

@@ -8,11 +8,11 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.peer.ApplyOutcome;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Outcome;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.StatusOverride;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,12 +54,12 @@ class BigRecordsTest {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(id(i));
         int lease = Math.toIntExact(Duration.ofHours(1).toMillis());
-        return new Change.RecordCopy(instance, entries(i), GENERATION, lease, lease, Word.NONE, 0);
+        return new Change.RecordCopy(instance, entries(i), GENERATION, lease, lease, StatusOverride.NONE, 0);
     }
 
     private void giveAll(SimulatedNode node) {
         for (int i = 0; i < INSTANCES; i++) {
-            assertThat(node.store.apply(record(i), cluster.now()).kind()).isEqualTo(Outcome.Kind.TAKEN);
+            assertThat(node.store.apply(record(i), cluster.now()).kind()).isEqualTo(ApplyOutcome.Kind.TAKEN);
         }
     }
 
@@ -73,13 +73,13 @@ class BigRecordsTest {
                         entry -> !node.cluster.view().futureOwners(entry).contains(node.id));
                 assertThat(node.store
                                 .held(id(i), cluster.now())
-                                .filter(Held::home)
+                                .filter(InstanceSnapshot::home)
                                 .isPresent())
                         .as("record of %d at %s", i, node.id)
                         .isEqualTo(homes.contains(node.id));
                 assertThat(node.store
                                 .held(id(i), cluster.now())
-                                .map(Held::posted)
+                                .map(InstanceSnapshot::posted)
                                 .orElse(List.of()))
                         .as("posted of %d at %s", i, node.id)
                         .isEqualTo(posted);

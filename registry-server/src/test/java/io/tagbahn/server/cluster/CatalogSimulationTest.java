@@ -135,7 +135,7 @@ class CatalogSimulationTest {
     /** Registers one that isn't, or ends one that is, at any node. */
     private static void change(SimulatedCluster cluster, Map<Integer, Long> generations) {
         int i = cluster.random.nextInt(INSTANCES);
-        Coordinator coordinator = any(cluster).cluster.coordinator();
+        WriteCoordinator coordinator = any(cluster).cluster.coordinator();
         Long generation = generations.remove(i);
         if (generation == null) {
             coordinator

@@ -12,7 +12,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,7 +37,7 @@ class CompetingReplacementsTest {
         return List.of("http://example.org/" + node + "#" + i, "http://example.org/both#" + i);
     }
 
-    private CompletableFuture<Written> register(int i, String node) {
+    private CompletableFuture<WriteResult> register(int i, String node) {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(new InstanceId("i" + i));
         return cluster.node(node)
@@ -57,7 +57,7 @@ class CompetingReplacementsTest {
     private List<String> entriesAt(SimulatedNode home, InstanceId id) {
         List<String> entries = new ArrayList<>(home.store
                 .held(id, cluster.now())
-                .filter(Held::home)
+                .filter(InstanceSnapshot::home)
                 .orElseThrow(() -> new AssertionError(id + " has no record at " + home.id))
                 .entries());
         entries.remove("s");
@@ -68,7 +68,7 @@ class CompetingReplacementsTest {
     void oneOfThemStandsAtAllHomesAndOwnersAndTheOtherNowhere() {
         cluster.startAll(4);
         cluster.run(Duration.ofSeconds(10));
-        List<CompletableFuture<Written>> answers = new ArrayList<>();
+        List<CompletableFuture<WriteResult>> answers = new ArrayList<>();
         for (int i = 0; i < INSTANCES; i++) {
             // Each decides by itself what it is called with.
             for (String home : cluster.node("n0")
@@ -91,8 +91,10 @@ class CompetingReplacementsTest {
             List<String> stands = records.iterator().next();
             assertThat(stands).as("what stands of " + id).hasSize(2);
             for (SimulatedNode node : cluster.running()) {
-                List<String> posted = new ArrayList<>(
-                        node.store.held(id, cluster.now()).map(Held::posted).orElse(List.of()));
+                List<String> posted = new ArrayList<>(node.store
+                        .held(id, cluster.now())
+                        .map(InstanceSnapshot::posted)
+                        .orElse(List.of()));
                 posted.remove("s");
                 List<String> owned = new ArrayList<>(stands);
                 owned.removeIf(entry -> !node.cluster.view().futureOwners(entry).contains(node.id));

@@ -8,11 +8,11 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Place;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.CopyPage;
+import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.peer.StatusOverride;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,8 @@ class CopyPagesTest {
             cluster.node("n0")
                     .store
                     .apply(
-                            new Change.RecordCopy(instance, List.copyOf(entries), 1, lease, lease, Word.NONE, 0),
+                            new Change.RecordCopy(
+                                    instance, List.copyOf(entries), 1, lease, lease, StatusOverride.NONE, 0),
                             cluster.now());
             if (i % 10 == 0) {
                 cluster.node("n0").store.apply(new Change.Removal(id(INSTANCES + i), 1, false), cluster.now());
@@ -57,7 +58,7 @@ class CopyPagesTest {
         }
     }
 
-    private Copies page(Place place) {
+    private CopyPage page(ScanCursor place) {
         return cluster.node("n0")
                 .cluster
                 .self()
@@ -67,7 +68,7 @@ class CopyPagesTest {
     }
 
     /** How many instances lie between two places. */
-    private int between(Place from, Optional<Place> to) {
+    private int between(ScanCursor from, Optional<ScanCursor> to) {
         SimulatedNode node = cluster.node("n0");
         int count = 0;
         for (int i = 0; i < INSTANCES; i++) {
@@ -78,7 +79,7 @@ class CopyPagesTest {
         return count;
     }
 
-    private static boolean isBehind(InstanceId id, Place place) {
+    private static boolean isBehind(InstanceId id, ScanCursor place) {
         int bucket = io.tagbahn.server.store.Buckets.of(id);
         return bucket > place.bucket()
                 || (bucket == place.bucket()
@@ -88,11 +89,11 @@ class CopyPagesTest {
     @Test
     void pagesTogetherHoldEverythingOnceAndNoneLooksAtTooMuch() {
         List<InstanceId> told = new ArrayList<>();
-        Optional<Place> next = Optional.of(Place.START);
+        Optional<ScanCursor> next = Optional.of(ScanCursor.START);
         int pages = 0;
         while (next.isPresent()) {
-            Place from = next.get();
-            Copies copies = page(from);
+            ScanCursor from = next.get();
+            CopyPage copies = page(from);
             copies.changes().forEach(change -> told.add(change.id()));
             next = copies.next();
             assertThat((TAGS + 1) * between(from, next)).as("page from " + from).isLessThanOrEqualTo(LOOKS_MAX);
@@ -104,7 +105,7 @@ class CopyPagesTest {
         ClusterView view = cluster.node("n0").cluster.view();
         SimulatedNode source = cluster.node("n0");
         for (int i = 0; i < INSTANCES; i++) {
-            Held held = source.store.held(id(i), cluster.now()).orElseThrow();
+            InstanceSnapshot held = source.store.held(id(i), cluster.now()).orElseThrow();
             boolean wanted = view.futureHomes(id(i)).contains("n1")
                     || (view.futureHomes(id(i)).contains("n0")
                             && held.entries().stream()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.server.changes.Keeping;
+import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyTerms;
 import java.time.Duration;
@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 /** Errors of the machine, such as a stack or a heap that is too small: they end what they happened in, and nothing else. */
 class ErrorsTest {
 
-    private final Meaning meaning = new Meaning(
+    private final InferenceEngine meaning = new InferenceEngine(
             OntologyTerms.defaults(),
             OntologyFiles.inMemory(),
             Runnable::run,
             Runnable::run,
             1_000_000,
-            new Meaning.LogTerms(1, Keeping.of(1_000, 1 << 20, 1 << 20), () -> 0));
+            new InferenceEngine.LogTerms(1, Retention.of(1_000, 1 << 20, 1 << 20), () -> 0));
 
     private static Throwable failure(CompletionStage<?> stage) {
         CompletableFuture<?> future = stage.toCompletableFuture();
@@ -50,7 +50,7 @@ class ErrorsTest {
 
     @Test
     void timerGoesOnAfterAnError() throws Exception {
-        try (TimerThread timer = new TimerThread("errors")) {
+        try (ThreadScheduler timer = new ThreadScheduler("errors")) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             timer.after(Duration.ZERO, ErrorsTest::overflow);
             timer.after(Duration.ofMillis(1), () -> done.complete(true));

@@ -14,8 +14,8 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.health.Finding;
-import io.tagbahn.server.health.HealthFigures;
+import io.tagbahn.server.health.HealthStats;
+import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,15 +66,15 @@ class HealthSimulationTest {
         }
     }
 
-    private CompletionStage<Finding> probe(String node, Instance instance) {
+    private CompletionStage<ProbeResult> probe(String node, Instance instance) {
         if (off.contains(node)) {
             return Prober.off().probe(instance);
         }
         probed.add(new Probed(node, instance.port(), cluster.nowNanos()));
-        CompletableFuture<Finding> found = new CompletableFuture<>();
+        CompletableFuture<ProbeResult> found = new CompletableFuture<>();
         cluster.at(Duration.ofMillis(5), () -> {
             boolean works = !cutOff.contains(node) && !dead.contains(instance.port());
-            found.complete(works ? Finding.PASSED : Finding.failed("the connection is refused"));
+            found.complete(works ? ProbeResult.PASSED : ProbeResult.failed("the connection is refused"));
         });
         return found;
     }
@@ -223,7 +223,7 @@ class HealthSimulationTest {
         assertThat(handedOut()).as(seed()).isEqualTo(all());
     }
 
-    private static HealthFigures figures(SimulatedNode node) {
+    private static HealthStats figures(SimulatedNode node) {
         return node.cluster.health().orElseThrow();
     }
 

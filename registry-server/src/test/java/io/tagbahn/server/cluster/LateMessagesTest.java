@@ -11,13 +11,13 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.peer.Applied;
+import io.tagbahn.peer.ApplyOutcome;
+import io.tagbahn.peer.ApplyResponse;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Outcome;
 import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.replication.Shares;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +41,10 @@ class LateMessagesTest {
         return "http://example.org/#" + i;
     }
 
-    private Written register(String node, int i) {
+    private WriteResult register(String node, int i) {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(id(i));
-        CompletableFuture<Written> answer = cluster.node(node)
+        CompletableFuture<WriteResult> answer = cluster.node(node)
                 .cluster
                 .coordinator()
                 .register(
@@ -69,8 +69,8 @@ class LateMessagesTest {
             for (SimulatedNode node : cluster.running()) {
                 node.store
                         .held(id(i), cluster.now())
-                        .filter(Held::home)
-                        .map(Shares::record)
+                        .filter(InstanceSnapshot::home)
+                        .map(ExpectedCopies::record)
                         .ifPresent(late::add);
             }
             cluster.node("n1").cluster.coordinator().deregister(new LeaseRef(id(i), generation), cluster.deadline());
@@ -93,7 +93,7 @@ class LateMessagesTest {
 
         for (Change change : late) {
             for (String home : cluster.running().get(0).cluster.view().futureHomes(change.id())) {
-                Applied applied = cluster.node(home)
+                ApplyResponse applied = cluster.node(home)
                         .cluster
                         .self()
                         .apply(List.of(change), cluster.deadline())
@@ -101,8 +101,8 @@ class LateMessagesTest {
                         .join();
                 assertThat(applied.outcomes())
                         .as(change.id() + " at " + home)
-                        .extracting(Outcome::kind)
-                        .containsExactly(Outcome.Kind.GONE);
+                        .extracting(ApplyOutcome::kind)
+                        .containsExactly(ApplyOutcome.Kind.GONE);
             }
         }
     }

@@ -39,10 +39,10 @@ class PartialReachTest {
         cluster.members.network().cut(SwimCluster.address(0), SwimCluster.address(2));
     }
 
-    private Written register(int i) {
+    private WriteResult register(int i) {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(new InstanceId("i" + i));
-        CompletableFuture<Written> answer = cluster.node("n0")
+        CompletableFuture<WriteResult> answer = cluster.node("n0")
                 .cluster
                 .coordinator()
                 .register(

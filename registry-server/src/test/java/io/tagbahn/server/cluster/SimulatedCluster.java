@@ -8,42 +8,42 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.peer.Applied;
+import io.tagbahn.peer.ApplyResponse;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Compared;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Decided;
-import io.tagbahn.peer.Decision;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.CompareResponse;
+import io.tagbahn.peer.CopyPage;
 import io.tagbahn.peer.EntryList;
-import io.tagbahn.peer.LeasesLeft;
+import io.tagbahn.peer.LeaseTtlResponse;
 import io.tagbahn.peer.LogPosition;
 import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.peer.Looked;
-import io.tagbahn.peer.MatchQuestion;
-import io.tagbahn.peer.Matched;
-import io.tagbahn.peer.NodeView;
+import io.tagbahn.peer.LookupResponse;
+import io.tagbahn.peer.MatchRequest;
+import io.tagbahn.peer.MatchResponse;
 import io.tagbahn.peer.OntologyHead;
 import io.tagbahn.peer.OntologyHeads;
-import io.tagbahn.peer.Place;
-import io.tagbahn.peer.Renewed;
+import io.tagbahn.peer.RenewResponse;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.peer.TokenPage;
-import io.tagbahn.server.changes.Changes;
-import io.tagbahn.server.changes.Keeping;
+import io.tagbahn.peer.WriteRequest;
+import io.tagbahn.peer.WriteResponse;
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.gossip.Roster;
-import io.tagbahn.server.health.Finding;
-import io.tagbahn.server.health.HealthTerms;
+import io.tagbahn.server.health.HealthLimits;
+import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.sim.VirtualTime;
-import io.tagbahn.server.store.ExpiryGuardTerms;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
-import io.tagbahn.server.store.Peer;
 import io.tagbahn.server.store.RegistrationStore;
+import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
 import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.MemberView;
@@ -107,7 +107,7 @@ final class SimulatedCluster {
 
     /** Has nodes that are started from now on check instances, each by its id; null for none. */
     @Nullable
-    BiFunction<String, Instance, CompletionStage<Finding>> prober;
+    BiFunction<String, Instance, CompletionStage<ProbeResult>> prober;
 
     /** How often a first page of copies was asked for: once of each source in a filling. */
     int firstPages;
@@ -147,18 +147,18 @@ final class SimulatedCluster {
             this.id = process.id();
             this.number = number;
             this.process = process;
-            this.store = new RegistrationStore(limits, leases, ExpiryGuardTerms.off());
+            this.store = new RegistrationStore(limits, leases, SelfPreservationConfig.off());
             this.roster = new Roster(new ClusterMember(
                     id,
                     process.node().api(),
                     process.node().gossip(),
                     Locality.UNKNOWN,
                     RingMember.WEIGHT_USUAL,
-                    Stage.JOINING,
+                    NodeStage.JOINING,
                     MemberState.ALIVE,
                     1));
             roster.see(process.machine().members());
-            LocalReplica replica = new LocalReplica(
+            LocalStore replica = new LocalStore(
                     store,
                     tick -> {
                         writer.add(new InlineWriter(tick, SimulatedCluster.this::now));
@@ -167,13 +167,14 @@ final class SimulatedCluster {
                     now(),
                     List.of(),
                     words -> CompletableFuture.completedFuture(null));
-            Meaning meaning = new Meaning(
+            InferenceEngine meaning = new InferenceEngine(
                     OntologyTerms.defaults(),
                     OntologyFiles.inMemory(),
                     Runnable::run,
                     Runnable::run,
                     1_000_000,
-                    new Meaning.LogTerms(1, Keeping.of(1_000, 1 << 20, 1 << 20), SimulatedCluster.this::nowNanos));
+                    new InferenceEngine.LogTerms(
+                            1, Retention.of(1_000, 1 << 20, 1 << 20), SimulatedCluster.this::nowNanos));
             meaning.start(replica);
             ClusterConfig config = new ClusterConfig(
                     "simulated",
@@ -203,11 +204,11 @@ final class SimulatedCluster {
                     SimulatedCluster.this::nowNanos,
                     () -> Instant.ofEpochMilli(now().epochMillis()),
                     random.split());
-            BiFunction<String, Instance, CompletionStage<Finding>> checks = prober;
+            BiFunction<String, Instance, CompletionStage<ProbeResult>> checks = prober;
             if (checks != null) {
                 // What is found comes to a process that runs.
-                cluster.check(HealthTerms.defaults(), instance -> {
-                    CompletableFuture<Finding> found = new CompletableFuture<>();
+                cluster.check(HealthLimits.defaults(), instance -> {
+                    CompletableFuture<ProbeResult> found = new CompletableFuture<>();
                     checks.apply(id, instance).thenAccept(finding -> process.run(() -> found.complete(finding)));
                     return found;
                 });
@@ -278,7 +279,7 @@ final class SimulatedCluster {
             }
 
             @Override
-            public void announce(Stage stage) {
+            public void announce(NodeStage stage) {
                 roster.announce(stage);
                 process.announce(Roster.metadata(stage));
                 later(Duration.ZERO, SimulatedNode.this::tell);
@@ -402,16 +403,16 @@ final class SimulatedCluster {
     }
 
     /** The same way, for what tags mean. */
-    private record MeaningLink(Link link) implements MeaningReplica {
+    private record MeaningLink(Link link) implements InferencePeer {
 
         @Override
-        public CompletionStage<Matched<Peer>> match(MatchQuestion question, long deadlineNanos) {
+        public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
             return link.call(deadlineNanos, node -> node.meaning().match(question, deadlineNanos));
         }
 
         @Override
         public CompletionStage<LoggedChanges> changes(
-                Changes.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+                ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
             return link.call(deadlineNanos, node -> node.meaning().changes(log, since, limit, wait, deadlineNanos));
         }
 
@@ -432,7 +433,7 @@ final class SimulatedCluster {
     }
 
     /** Whether copies are short enough for a message; nothing is worked out where any length is. */
-    private boolean fits(Supplier<Copies> copies) {
+    private boolean fits(Supplier<CopyPage> copies) {
         if (frameBytesMax == Integer.MAX_VALUE) {
             return true;
         }
@@ -448,7 +449,7 @@ final class SimulatedCluster {
     private final class Link implements RemoteReplica {
         private final SimulatedNode from;
         private final String to;
-        private final Silence silence = new Silence();
+        private final StallDetector silence = new StallDetector();
 
         Link(SimulatedNode from, String to) {
             this.from = from;
@@ -457,7 +458,7 @@ final class SimulatedCluster {
 
         private <T> CompletionStage<T> call(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
             CompletableFuture<T> answer = new CompletableFuture<>();
-            Silence.Sent then = silence.sent(0);
+            StallDetector.Sent then = silence.sent(0);
             from.later(Duration.ofNanos(Math.max(0, deadlineNanos - nowNanos())), () -> {
                 if (!answer.isDone()) {
                     if (silence.unanswered(then, 0)) {
@@ -481,7 +482,7 @@ final class SimulatedCluster {
             return answer;
         }
 
-        private CompletionStage<Copies> fitting(CompletionStage<Copies> answer) {
+        private CompletionStage<CopyPage> fitting(CompletionStage<CopyPage> answer) {
             return answer.thenApply(copies -> {
                 if (!fits(() -> copies)) {
                     throw new RegistryFault("the answer is too long");
@@ -518,18 +519,18 @@ final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<NodeView> hello(long deadlineNanos) {
+        public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
             return call(deadlineNanos, node -> node.hello(deadlineNanos));
         }
 
         @Override
-        public CompletionStage<Decided> decide(Decision decision, long deadlineNanos) {
+        public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
             return call(deadlineNanos, node -> node.decide(decision, deadlineNanos));
         }
 
         @Override
-        public CompletionStage<Applied> apply(List<Change> changes, long deadlineNanos) {
-            if (!fits(() -> new Copies(
+        public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
+            if (!fits(() -> new CopyPage(
                     from.cluster.self().hello(0).toCompletableFuture().join(), changes, Optional.empty()))) {
                 return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
             }
@@ -539,7 +540,7 @@ final class SimulatedCluster {
                         Duration.ofNanos(random.nextLong(echoAfterMax.toNanos())),
                         () -> reach(node -> node.cluster.self().apply(changes, nowNanos() + CALL_TIMEOUT.toNanos())));
             }
-            CompletableFuture<Applied> applied = new CompletableFuture<>();
+            CompletableFuture<ApplyResponse> applied = new CompletableFuture<>();
             at(
                     lateAt.getOrDefault(to, Duration.ZERO),
                     () -> from.process.run(() -> call(deadlineNanos, node -> node.apply(changes, deadlineNanos))
@@ -554,12 +555,12 @@ final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<Renewed> renew(List<LeaseRef> leases, long deadlineNanos) {
+        public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
             return call(deadlineNanos, node -> node.renew(leases, deadlineNanos));
         }
 
         @Override
-        public CompletionStage<LeasesLeft> leases(List<LeaseRef> leases, long deadlineNanos) {
+        public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
             return call(deadlineNanos, node -> node.leases(leases, deadlineNanos));
         }
 
@@ -579,12 +580,12 @@ final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<Checked> check(InstanceId id, long deadlineNanos) {
+        public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
             return call(deadlineNanos, node -> node.check(id, deadlineNanos));
         }
 
         @Override
-        public CompletionStage<Looked<Peer>> lookup(List<String> entries, long deadlineNanos) {
+        public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
             return call(deadlineNanos, node -> node.lookup(entries, deadlineNanos));
         }
 
@@ -595,28 +596,29 @@ final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<Copies> registrations(Place place, Set<String> among, int limit, long deadlineNanos) {
+        public CompletionStage<CopyPage> registrations(
+                ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
             return fitting(call(deadlineNanos, node -> node.registrations(place, among, limit, deadlineNanos)));
         }
 
         @Override
-        public CompletionStage<Copies> copies(String asker, Place place, long deadlineNanos) {
-            firstPages += place.equals(Place.START) ? 1 : 0;
+        public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
+            firstPages += place.equals(ScanCursor.START) ? 1 : 0;
             return call(deadlineNanos, node -> fitting(node.copies(asker, place, deadlineNanos)));
         }
 
         @Override
-        public CompletionStage<Copies> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+        public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
             return call(deadlineNanos, node -> fitting(node.copiesOf(asker, ids, deadlineNanos)));
         }
 
         @Override
-        public CompletionStage<Compared> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+        public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
             return call(deadlineNanos, node -> node.compare(asker, rank, buckets, deadlineNanos));
         }
 
         @Override
-        public MeaningReplica meaning() {
+        public InferencePeer meaning() {
             return new MeaningLink(this);
         }
 

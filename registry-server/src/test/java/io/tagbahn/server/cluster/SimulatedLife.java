@@ -16,8 +16,8 @@ import io.tagbahn.server.ring.Ring;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.Buckets;
-import io.tagbahn.server.store.Held;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -371,7 +371,7 @@ final class SimulatedLife {
             }
             for (int i = 0; i < entries.size(); i++) {
                 Set<String> ids = new TreeSet<>();
-                for (Peer peer : found.peers().get(i)) {
+                for (InstanceView peer : found.peers().get(i)) {
                     ids.add(peer.instance().id().value());
                 }
                 check(node, entries.get(i), ids, settled);
@@ -456,7 +456,7 @@ final class SimulatedLife {
                 throw failed("nodes see different rings");
             }
             for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
-                for (Held held : node.store.held(bucket, Optional.empty(), cluster.now())) {
+                for (InstanceSnapshot held : node.store.held(bucket, Optional.empty(), cluster.now())) {
                     String id = held.id().value();
                     Known what = known.get(id);
                     if (what == null || what.open || what.unclear) {

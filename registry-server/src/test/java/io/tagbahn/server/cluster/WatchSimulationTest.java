@@ -172,7 +172,7 @@ class WatchSimulationTest {
         for (int i = 0; i < 30; i++) {
             metadata.put("k" + i, "v".repeat(1_000));
         }
-        Coordinator coordinator = cluster.node("n0").cluster.coordinator();
+        WriteCoordinator coordinator = cluster.node("n0").cluster.coordinator();
         for (int i = 1; i < 60; i++) {
             coordinator.register(RegisterCommand.of(request(i, "http://example.org/#c", metadata)), cluster.deadline());
         }
@@ -338,7 +338,7 @@ class WatchSimulationTest {
         Map<Integer, Long> generations = new HashMap<>();
         for (int step = 0; step < 100; step++) {
             int i = cluster.random.nextInt(30);
-            Coordinator coordinator = cluster.node("n1").cluster.coordinator();
+            WriteCoordinator coordinator = cluster.node("n1").cluster.coordinator();
             Long generation = generations.remove(i);
             if (generation == null) {
                 coordinator

@@ -8,8 +8,8 @@ import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Verdict;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.HealthVerdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
 class HealthChecksTest {
 
     private static final long SECOND = 1_000_000_000;
-    private static final Finding FAILED = Finding.failed("no");
-    private static final List<Checked.Outcome> NOBODY = List.of();
+    private static final ProbeResult FAILED = ProbeResult.failed("no");
+    private static final List<CheckResponse.Outcome> NOBODY = List.of();
 
-    private HealthChecks checks = checks(HealthTerms.defaults());
+    private HealthChecks checks = checks(HealthLimits.defaults());
     private final List<HealthChecks.Subject> added = new ArrayList<>();
     private long now;
     private int port = 1_000;
 
-    private static HealthChecks checks(HealthTerms terms) {
+    private static HealthChecks checks(HealthLimits terms) {
         return new HealthChecks(terms, new SplittableRandom(7), 0);
     }
 
@@ -48,14 +48,14 @@ class HealthChecksTest {
         List<HealthChecks.Subject> subjects = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             instances.add(instance(up, down));
-            subjects.add(new HealthChecks.Subject(instances.get(i), Verdict.NONE));
+            subjects.add(new HealthChecks.Subject(instances.get(i), HealthVerdict.NONE));
         }
         checks.watch(subjects, now);
         return instances;
     }
 
     /** One check of everything, all with the same finding; what follows of it. */
-    private List<HealthEffect> round(Finding finding) {
+    private List<HealthEffect> round(ProbeResult finding) {
         List<HealthEffect> effects = new ArrayList<>();
         long endNanos = now + 11 * SECOND;
         TreeMap<String, Boolean> seen = new TreeMap<>();
@@ -63,20 +63,20 @@ class HealthChecksTest {
             for (HealthEffect effect : checks.tick(now)) {
                 HealthEffect.Probe probe = (HealthEffect.Probe) effect;
                 boolean first = seen.put(probe.instance().id().value(), true) == null;
-                effects.addAll(checks.found(probe, first ? finding : Finding.unknown("not this time"), now));
+                effects.addAll(checks.found(probe, first ? finding : ProbeResult.unknown("not this time"), now));
             }
             now += SECOND / 10;
         }
         return effects;
     }
 
-    private List<HealthEffect> answer(HealthEffect ask, List<Checked.Outcome> outcomes) {
+    private List<HealthEffect> answer(HealthEffect ask, List<CheckResponse.Outcome> outcomes) {
         return checks.confirmed((HealthEffect.Ask) ask, outcomes, now);
     }
 
     private void keep(HealthEffect effect, long version) {
         HealthEffect.Declare declare = (HealthEffect.Declare) effect;
-        checks.declared(declare, new Verdict(declare.failing(), declare.reason(), version), now);
+        checks.declared(declare, new HealthVerdict(declare.failing(), declare.reason(), version), now);
     }
 
     /** Has more instances checked beside those added before; each time-out is as long as the interval. */
@@ -87,14 +87,14 @@ class HealthChecksTest {
         List<Instance> instances = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             instances.add(instance(1, 1).withCheck(check));
-            added.add(new HealthChecks.Subject(instances.get(i), Verdict.NONE));
+            added.add(new HealthChecks.Subject(instances.get(i), HealthVerdict.NONE));
         }
         checks.watch(added, now);
         return instances;
     }
 
     /** Lets time pass at a node that no other home answers; those that it takes out meanwhile. */
-    private List<Instance> runAlone(int seconds, Function<Instance, Finding> findings) {
+    private List<Instance> runAlone(int seconds, Function<Instance, ProbeResult> findings) {
         List<Instance> out = new ArrayList<>();
         for (long endNanos = now + seconds * SECOND; now < endNanos; now += SECOND / 10) {
             for (HealthEffect probe : checks.tick(now)) {
@@ -104,7 +104,7 @@ class HealthChecksTest {
         return out;
     }
 
-    private List<Instance> foundAlone(HealthEffect probe, Finding finding) {
+    private List<Instance> foundAlone(HealthEffect probe, ProbeResult finding) {
         List<Instance> out = new ArrayList<>();
         for (HealthEffect ask : checks.found((HealthEffect.Probe) probe, finding, now)) {
             for (HealthEffect declare : answer(ask, NOBODY)) {
@@ -115,8 +115,8 @@ class HealthChecksTest {
         return out;
     }
 
-    private static Function<Instance, Finding> failing(List<Instance> instances) {
-        return instance -> instances.contains(instance) ? FAILED : Finding.PASSED;
+    private static Function<Instance, ProbeResult> failing(List<Instance> instances) {
+        return instance -> instances.contains(instance) ? FAILED : ProbeResult.PASSED;
     }
 
     @Test
@@ -124,13 +124,13 @@ class HealthChecksTest {
         Instance instance = watch(1, 2, 3).get(0);
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
-        assertThat(round(Finding.PASSED)).isEmpty();
+        assertThat(round(ProbeResult.PASSED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
         List<HealthEffect> asked = round(FAILED);
         assertThat(asked).singleElement().isInstanceOf(HealthEffect.Ask.class);
 
-        assertThat(answer(asked.get(0), List.of(Checked.Outcome.FAILED)))
+        assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.FAILED)))
                 .containsExactly(new HealthEffect.Declare(instance, true, "no"));
     }
 
@@ -138,7 +138,7 @@ class HealthChecksTest {
     void whatAnotherHomeReachesIsNotTakenOutAndAskedForAgain() {
         watch(1, 1, 1);
         List<HealthEffect> asked = round(FAILED);
-        assertThat(answer(asked.get(0), List.of(Checked.Outcome.PASSED))).isEmpty();
+        assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.PASSED))).isEmpty();
         assertThat(round(FAILED)).singleElement().isInstanceOf(HealthEffect.Ask.class);
         assertThat(checks.figures().heldByOthers()).isEqualTo(1);
     }
@@ -147,21 +147,21 @@ class HealthChecksTest {
     void answerThatComesAfterTheInstanceWorkedAgainIsNotHeeded() {
         watch(1, 1, 1);
         List<HealthEffect> asked = round(FAILED);
-        round(Finding.PASSED);
-        assertThat(answer(asked.get(0), List.of(Checked.Outcome.FAILED))).isEmpty();
+        round(ProbeResult.PASSED);
+        assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.FAILED))).isEmpty();
     }
 
     @Test
     void failingInstanceWorksOnceItHasPassedOftenEnoughInARow() {
         Instance instance = watch(1, 2, 1).get(0);
-        keep(answer(round(FAILED).get(0), List.of(Checked.Outcome.FAILED)).get(0), 5);
+        keep(answer(round(FAILED).get(0), List.of(CheckResponse.Outcome.FAILED)).get(0), 5);
         assertThat(checks.figures().failing()).isEqualTo(1);
         assertThat(round(FAILED)).as("nothing new").isEmpty();
-        assertThat(round(Finding.PASSED)).isEmpty();
+        assertThat(round(ProbeResult.PASSED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
-        assertThat(round(Finding.PASSED)).isEmpty();
-        assertThat(round(Finding.unknown("busy"))).as("says nothing").isEmpty();
-        List<HealthEffect> works = round(Finding.PASSED);
+        assertThat(round(ProbeResult.PASSED)).isEmpty();
+        assertThat(round(ProbeResult.unknown("busy"))).as("says nothing").isEmpty();
+        List<HealthEffect> works = round(ProbeResult.PASSED);
         assertThat(works).containsExactly(new HealthEffect.Declare(instance, false, ""));
         keep(works.get(0), 6);
         assertThat(checks.figures().failing()).isZero();
@@ -184,7 +184,7 @@ class HealthChecksTest {
     @Test
     void waveThatNobodyElseSeesIsThisNodesOwnFault() {
         watch(8, 1, 2);
-        round(Finding.PASSED);
+        round(ProbeResult.PASSED);
         round(FAILED);
         List<HealthEffect> asked = round(FAILED);
         assertThat(asked).hasSize(8).allSatisfy(ask -> {
@@ -195,12 +195,14 @@ class HealthChecksTest {
         List<HealthEffect> again = round(FAILED);
         assertThat(again)
                 .hasSize(8)
-                .allSatisfy(ask -> assertThat(answer(ask, List.of(Checked.Outcome.FAILED, Checked.Outcome.PASSED)))
+                .allSatisfy(ask -> assertThat(
+                                answer(ask, List.of(CheckResponse.Outcome.FAILED, CheckResponse.Outcome.PASSED)))
                         .as("one that reaches it is enough")
                         .isEmpty());
         assertThat(round(FAILED))
                 .hasSize(8)
-                .allSatisfy(ask -> assertThat(answer(ask, List.of(Checked.Outcome.FAILED, Checked.Outcome.UNKNOWN)))
+                .allSatisfy(ask -> assertThat(
+                                answer(ask, List.of(CheckResponse.Outcome.FAILED, CheckResponse.Outcome.UNKNOWN)))
                         .as("others agree")
                         .isNotEmpty());
     }
@@ -220,7 +222,7 @@ class HealthChecksTest {
         watch(8, 1, 1);
         List<HealthEffect> asked = round(FAILED);
         for (int i = 0; i < 4; i++) {
-            keep(answer(asked.get(i), List.of(Checked.Outcome.FAILED)).get(0), 1);
+            keep(answer(asked.get(i), List.of(CheckResponse.Outcome.FAILED)).get(0), 1);
         }
         asked.subList(4, 8).forEach(ask -> assertThat(answer(ask, NOBODY)).isEmpty());
         assertThat(answer(round(FAILED).get(0), NOBODY)).isEmpty();
@@ -238,7 +240,7 @@ class HealthChecksTest {
     void whatPassedBeforeTheFailuresBeganDoesNotHideAWave() {
         add(20, 1);
         add(100, 60);
-        runAlone(70, instance -> Finding.PASSED);
+        runAlone(70, instance -> ProbeResult.PASSED);
         assertThat(runAlone(200, instance -> FAILED)).isEmpty();
     }
 
@@ -247,8 +249,8 @@ class HealthChecksTest {
         List<Instance> reached = add(6, 1);
         List<Instance> barred = add(10, 1);
         add(10, 1);
-        Function<Instance, Finding> others =
-                instance -> barred.contains(instance) ? Finding.notAllowed("denied") : Finding.unknown("no name");
+        Function<Instance, ProbeResult> others = instance ->
+                barred.contains(instance) ? ProbeResult.notAllowed("denied") : ProbeResult.unknown("no name");
         assertThat(runAlone(100, instance -> reached.contains(instance) ? FAILED : others.apply(instance)))
                 .isEmpty();
     }
@@ -286,17 +288,17 @@ class HealthChecksTest {
                 }
             }
         }
-        runAlone(5, instance -> Finding.PASSED);
+        runAlone(5, instance -> ProbeResult.PASSED);
         assertThat(foundAlone(underWay.get(0), FAILED)).isEmpty();
-        assertThat(runAlone(20, instance -> Finding.PASSED)).isEmpty();
+        assertThat(runAlone(20, instance -> ProbeResult.PASSED)).isEmpty();
     }
 
     @Test
     void verdictOfTheNodeBeforeIsTakenOver() {
         Instance instance = instance(1, 1);
-        checks.watch(List.of(new HealthChecks.Subject(instance, new Verdict(true, "no", 9))), now);
+        checks.watch(List.of(new HealthChecks.Subject(instance, new HealthVerdict(true, "no", 9))), now);
         assertThat(checks.figures().failing()).isEqualTo(1);
-        assertThat(round(Finding.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
+        assertThat(round(ProbeResult.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
     }
 
     @Test
@@ -307,7 +309,7 @@ class HealthChecksTest {
         for (; now < 40 * SECOND; now += SECOND / 20) {
             for (HealthEffect effect : checks.tick(now)) {
                 bySecond[(int) (now / SECOND)]++;
-                checks.found((HealthEffect.Probe) effect, Finding.PASSED, now);
+                checks.found((HealthEffect.Probe) effect, ProbeResult.PASSED, now);
             }
         }
         assertThat(bySecond).allSatisfy(count -> assertThat(count).isBetween(1, 30));
@@ -316,26 +318,26 @@ class HealthChecksTest {
 
     @Test
     void neverMoreAreBegunThanMayBe() {
-        checks = checks(new HealthTerms(50, 10, 15));
+        checks = checks(new HealthLimits(50, 10, 15));
         watch(60, 1, 1);
         assertThat(checks.figures().watched()).isEqualTo(50);
         assertThat(checks.figures().left()).isEqualTo(10);
-        runAlone(20, instance -> Finding.PASSED);
+        runAlone(20, instance -> ProbeResult.PASSED);
         now += 30 * SECOND;
         List<HealthEffect> begun = new ArrayList<>(checks.tick(now));
         assertThat(begun).as("a second's worth").hasSize(10);
         now += SECOND;
         begun.addAll(checks.tick(now));
         assertThat(begun).as("under way").hasSize(15);
-        checks.found((HealthEffect.Probe) begun.get(0), Finding.PASSED, now);
+        checks.found((HealthEffect.Probe) begun.get(0), ProbeResult.PASSED, now);
         assertThat(checks.tick(now)).hasSize(1);
     }
 
     @Test
     void instancesThatNeverAnswerLeaveHalfOfTheChecksUnderWayToOthers() {
-        checks = checks(new HealthTerms(100, 100, 10));
+        checks = checks(new HealthLimits(100, 100, 10));
         List<Instance> working = add(5, 1);
-        runAlone(2, instance -> Finding.PASSED);
+        runAlone(2, instance -> ProbeResult.PASSED);
         List<Instance> silent = add(20, 60);
         List<Instance> timedOut = new ArrayList<>();
         for (int minute = 0; minute < 6; minute++) {
@@ -344,7 +346,7 @@ class HealthChecksTest {
             for (long endNanos = now + 60 * SECOND; now < endNanos; now += SECOND / 10) {
                 for (HealthEffect probe : checks.tick(now)) {
                     if (working.contains(probe.instance())) {
-                        foundAlone(probe, Finding.PASSED);
+                        foundAlone(probe, ProbeResult.PASSED);
                     } else {
                         hanging.add(probe);
                     }
@@ -388,14 +390,14 @@ class HealthChecksTest {
         HealthEffect ask = round(FAILED).get(0);
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
-        assertThat(answer(ask, List.of(Checked.Outcome.FAILED)))
+        assertThat(answer(ask, List.of(CheckResponse.Outcome.FAILED)))
                 .containsExactly(new HealthEffect.Declare(instance, true, "no"));
     }
 
     @Test
     void failuresOfThoseThatFindNoPlaceEndSomeAtATimeAndNoneLosesItsPlace() {
-        checks = checks(new HealthTerms(1, 10, 1));
-        Verdict failing = new Verdict(true, "no", 9);
+        checks = checks(new HealthLimits(1, 10, 1));
+        HealthVerdict failing = new HealthVerdict(true, "no", 9);
         HealthChecks.Subject first = new HealthChecks.Subject(instance(1, 1), failing);
         HealthChecks.Subject second = new HealthChecks.Subject(instance(1, 1), failing);
         HealthChecks.Subject third = new HealthChecks.Subject(instance(1, 1), failing);

@@ -168,10 +168,10 @@ class AuditTest {
         List<AuditEntry> allowed = new ArrayList<>();
         List<AuditEntry> denied = new ArrayList<>();
         AtomicLong nanos = new AtomicLong();
-        DenialsApart audit = new DenialsApart(allowed::add, denied::add, nanos::get);
+        AuditRouter audit = new AuditRouter(allowed::add, denied::add, nanos::get);
         AuditEntry denial = entry("anonymous", "no");
 
-        for (int i = 0; i < DenialsApart.PER_SECOND_MAX + 500; i++) {
+        for (int i = 0; i < AuditRouter.PER_SECOND_MAX + 500; i++) {
             audit.note(denial);
         }
         audit.note(entry("yes"));
@@ -179,7 +179,7 @@ class AuditTest {
         audit.note(denial);
 
         assertThat(allowed).containsExactly(entry("yes"));
-        assertThat(denied).hasSize(DenialsApart.PER_SECOND_MAX + 1).endsWith(denial.with("leftOutBefore", "500"));
+        assertThat(denied).hasSize(AuditRouter.PER_SECOND_MAX + 1).endsWith(denial.with("leftOutBefore", "500"));
     }
 
     @Test

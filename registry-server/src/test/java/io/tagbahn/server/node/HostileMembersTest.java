@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.KeyFolder;
-import io.tagbahn.server.security.PacketSeal;
+import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.TestingKeys;
 import io.tagbahn.server.swim.TestingPackets;
 import io.tagbahn.thrift.MemberInfo;
@@ -59,7 +59,7 @@ final class HostileMembersTest {
     }
 
     /** A seal of one that has keys. */
-    private PacketSeal seal(String authority, String cluster) throws BadKeys {
+    private PacketCipher seal(String authority, String cluster) throws BadKeys {
         KeyFolder keys = TestingKeys.of(authority, cluster, folder.resolve(authority + "-" + cluster));
         ClusterKeys held = ClusterKeys.open(keys.of("any"), cluster, "any", InstantSource.system());
         opened.add(held);
@@ -119,7 +119,7 @@ final class HostileMembersTest {
         try (GossipingNodes nodes = threeNodes(true)) {
             forgeDeaths(nodes, CLUSTER, packet -> packet);
             awaitCount(nodes, "packets.unsealed", 2 * ROUNDS);
-            PacketSeal otherKeys = seal("two", CLUSTER);
+            PacketCipher otherKeys = seal("two", CLUSTER);
             forgeDeaths(nodes, CLUSTER, otherKeys::seal);
             awaitCount(nodes, "packets.unopened", 2 * ROUNDS);
             nodes.awaitAgreement();
@@ -136,7 +136,7 @@ final class HostileMembersTest {
         try (GossipingNodes nodes = threeNodes(false)) {
             forgeDeaths(nodes, "another", packet -> packet);
             awaitCount(nodes, "gossip.foreign-messages", 2 * ROUNDS);
-            PacketSeal sealed = seal("one", CLUSTER);
+            PacketCipher sealed = seal("one", CLUSTER);
             forgeDeaths(nodes, CLUSTER, sealed::seal);
             awaitCount(nodes, "packets.sealed-elsewhere", 2 * ROUNDS);
             nodes.awaitAgreement();

@@ -158,15 +158,16 @@ class NodeLifecycleTest {
     void wildcardIsNeverAdvertised() {
         NodeConfig config = config("node.listen", "0.0.0.0:7");
         try {
-            assertThat(Advertised.of(config, 7).host().toString()).isNotEqualTo("0.0.0.0");
-            assertThat(Advertised.of(config, 7).host().address())
+            assertThat(AdvertisedAddress.of(config, 7).host().toString()).isNotEqualTo("0.0.0.0");
+            assertThat(AdvertisedAddress.of(config, 7).host().address())
                     .get()
                     .satisfies(
                             address -> assertThat(address.isLoopbackAddress()).isFalse());
         } catch (InvalidConfig e) {
             assertThat(e.key()).isEqualTo("node.advertise"); // a machine with nothing but the loopback
         }
-        assertThat(Advertised.of(config("node.listen", "[::1]:0"), 9)).hasToString("[::1]:9");
-        assertThat(Advertised.of(config("node.advertise", "a.example:1"), 9)).hasToString("a.example:1");
+        assertThat(AdvertisedAddress.of(config("node.listen", "[::1]:0"), 9)).hasToString("[::1]:9");
+        assertThat(AdvertisedAddress.of(config("node.advertise", "a.example:1"), 9))
+                .hasToString("a.example:1");
     }
 }

@@ -9,7 +9,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.server.service.Registered;
+import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
 import io.tagbahn.thrift.InstanceStatus;
 import io.tagbahn.thrift.RegisterQuery;
@@ -62,8 +62,8 @@ class RegistrationsTest {
         }
     }
 
-    private List<Registered> all(String node, int limit) {
-        List<Registered> all = new ArrayList<>();
+    private List<RegistrationView> all(String node, int limit) {
+        List<RegistrationView> all = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
         do {
             RegistrationsPage page =
@@ -84,7 +84,7 @@ class RegistrationsTest {
         return IntStream.range(0, INSTANCES).mapToObj(i -> "i" + i).toList();
     }
 
-    private static List<String> ids(List<Registered> registrations) {
+    private static List<String> ids(List<RegistrationView> registrations) {
         return registrations.stream().map(each -> each.instance().id().value()).toList();
     }
 
@@ -108,7 +108,8 @@ class RegistrationsTest {
     void aRegistrationIsToldWithItsTagsItsLeaseAndWhatAnOperatorSays() {
         cluster.at("c").setStatus("i3", InstanceStatus.DRAINING, "new disk");
         for (String node : List.of("a", "e")) {
-            Registered found = answer(cluster.node(node).registrations().registration(new InstanceId("i3"), context()));
+            RegistrationView found =
+                    answer(cluster.node(node).registrations().registration(new InstanceId("i3"), context()));
             assertThat(found.tags()).containsExactly("http://example.org/tags#t3");
             assertThat(found.lease()).isEqualTo(Duration.ofHours(1));
             assertThat(found.left()).isBetween(Duration.ofMinutes(50), Duration.ofHours(1));

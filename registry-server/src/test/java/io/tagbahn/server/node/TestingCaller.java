@@ -4,9 +4,9 @@ package io.tagbahn.server.node;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogPage;
 import io.tagbahn.thrift.CatalogQuery;
@@ -69,7 +69,7 @@ final class TestingCaller implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final RpcClient client;
     private final Duration deadline;
     private final boolean asksAgain;
@@ -81,7 +81,7 @@ final class TestingCaller implements AutoCloseable {
     /** @param deadline of each call; so long does one to a node that is gone take */
     TestingCaller(InetSocketAddress address, Duration deadline) {
         this.deadline = deadline;
-        this.loops = RpcLoops.start("testing-caller", 1, System::nanoTime);
+        this.loops = EventLoops.start("testing-caller", 1, System::nanoTime);
         this.client = RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(1));
         this.asksAgain = true;
     }

@@ -8,7 +8,7 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cluster.ClusterMember;
 import io.tagbahn.server.cluster.Membership;
-import io.tagbahn.server.cluster.Stage;
+import io.tagbahn.server.cluster.NodeStage;
 import io.tagbahn.server.ring.RingMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ final class TestingCluster implements AutoCloseable {
         }
 
         @Override
-        public void announce(Stage stage) {
+        public void announce(NodeStage stage) {
             synchronized (roster) {
                 roster.computeIfPresent(self, (node, member) -> member.withStage(stage));
             }
@@ -118,7 +118,7 @@ final class TestingCluster implements AutoCloseable {
 
     /** Has all nodes believe in a member that nobody knows anything of but its address: one that joined as others do. */
     void believeIn(String id, HostPort peerAddress) {
-        for (Stage stage : List.of(Stage.JOINING, Stage.READY)) {
+        for (NodeStage stage : List.of(NodeStage.JOINING, NodeStage.READY)) {
             synchronized (roster) {
                 roster.put(
                         id,

@@ -8,11 +8,11 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.peer.ProtocolVersion;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.Answer;
+import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.swim.TestingPackets;
 import io.tagbahn.thrift.peer.Gossip;
@@ -41,7 +41,7 @@ final class VersionsTest {
 
     /** Another node than this build's, as far as those that want to join it see. */
     private static final class LaterNode implements AutoCloseable {
-        private final RpcLoops loops = RpcLoops.start("later-node", 1, System::nanoTime);
+        private final EventLoops loops = EventLoops.start("later-node", 1, System::nanoTime);
         private final RpcServer server;
 
         LaterNode() {
@@ -49,14 +49,14 @@ final class VersionsTest {
                     .method(
                             "memberAddress",
                             Gossip.memberAddress_args::new,
-                            (arguments, call) -> Answer.of(
+                            (arguments, call) -> ThriftResults.of(
                                     new Gossip.memberAddress_result(),
                                     () -> refused(arguments.getVersion(), "127.0.0.1:1"),
                                     Gossip.memberAddress_result::setSuccess))
                     .method(
                             "exchange",
                             Gossip.exchange_args::new,
-                            (arguments, call) -> Answer.of(
+                            (arguments, call) -> ThriftResults.of(
                                     new Gossip.exchange_result(),
                                     () -> refused(arguments.getMessage()[0], new byte[0]),
                                     (result, answer) -> result.setSuccess(answer)))

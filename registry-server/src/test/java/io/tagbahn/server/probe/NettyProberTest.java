@@ -11,8 +11,8 @@ import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.server.health.Finding;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.server.health.ProbeResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -60,15 +60,15 @@ class NettyProberTest {
                 .withCheck(HealthCheck.of(probe).withTimeout(Duration.ofMillis(700)));
     }
 
-    private static Finding found(NettyProber by, Instance instance) throws Exception {
+    private static ProbeResult found(NettyProber by, Instance instance) throws Exception {
         return by.probe(instance).toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
-    private Finding found(HealthProbe probe, int port) throws Exception {
+    private ProbeResult found(HealthProbe probe, int port) throws Exception {
         return found(prober, instance(probe, "127.0.0.1", port));
     }
 
-    private Finding foundByTls(HealthProbe probe, int port) throws Exception {
+    private ProbeResult foundByTls(HealthProbe probe, int port) throws Exception {
         Instance instance = instance(probe, "127.0.0.1", port);
         return found(prober, instance.withCheck(instance.check().orElseThrow().withTls()));
     }
@@ -105,24 +105,24 @@ class NettyProberTest {
         int port;
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             port = server.getLocalPort();
-            assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(Finding.PASSED);
+            assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.PASSED);
         }
-        assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(Finding.failed("the connection is refused"));
+        assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.failed("the connection is refused"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"200 OK", "204 No Content", "299 Fine"})
     void httpPassesWithSuccess(String status) throws Exception {
         assertThat(found(new HealthProbe.Http("/ready?full=1", ""), says("HTTP/1.1 " + status + "\r\n\r\n")))
-                .isEqualTo(Finding.PASSED);
+                .isEqualTo(ProbeResult.PASSED);
     }
 
     @Test
     void interimAnswersAreNotTheAnswer() throws Exception {
         HealthProbe probe = new HealthProbe.Http("/", "");
         String early = "HTTP/1.1 103 Early Hints\r\n\r\n";
-        assertThat(found(probe, says(early + "HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(Finding.PASSED);
-        assertThat(found(probe, says(early.repeat(100))).outcome()).isEqualTo(Checked.Outcome.FAILED);
+        assertThat(found(probe, says(early + "HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(probe, says(early.repeat(100))).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
     }
 
     @Test
@@ -148,7 +148,7 @@ class NettyProberTest {
         for (Map.Entry<String, String> each : reasons.entrySet()) {
             assertThat(found(probe, says(each.getKey())))
                     .as(each.getKey().substring(0, Math.min(40, each.getKey().length())))
-                    .isEqualTo(Finding.failed(each.getValue()));
+                    .isEqualTo(ProbeResult.failed(each.getValue()));
         }
     }
 
@@ -159,27 +159,29 @@ class NettyProberTest {
         server.set("obras.v1", 2);
         String longName = "a".repeat(100);
         server.set(longName, 1);
-        assertThat(found(new HealthProbe.Grpc(""), server.port())).isEqualTo(Finding.PASSED);
-        assertThat(found(new HealthProbe.Grpc(longName), server.port())).isEqualTo(Finding.PASSED);
-        assertThat(found(new HealthProbe.Grpc("obras.v1"), server.port())).isEqualTo(Finding.failed("not serving (2)"));
-        assertThat(found(new HealthProbe.Grpc("unheard.of"), server.port())).isEqualTo(Finding.failed("gRPC status 5"));
+        assertThat(found(new HealthProbe.Grpc(""), server.port())).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(new HealthProbe.Grpc(longName), server.port())).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(new HealthProbe.Grpc("obras.v1"), server.port()))
+                .isEqualTo(ProbeResult.failed("not serving (2)"));
+        assertThat(found(new HealthProbe.Grpc("unheard.of"), server.port()))
+                .isEqualTo(ProbeResult.failed("gRPC status 5"));
     }
 
     @Test
     void whatTheServerSaysFirstIsHeardHoweverSoonItComes() throws Exception {
         TestingGrpc server = new TestingGrpc();
         opened.add(server);
-        Set<Finding> found = new HashSet<>();
+        Set<ProbeResult> found = new HashSet<>();
         for (int i = 0; i < 200; i++) {
-            List<CompletionStage<Finding>> under = new ArrayList<>();
+            List<CompletionStage<ProbeResult>> under = new ArrayList<>();
             for (int at = 0; at < 6; at++) {
                 under.add(prober.probe(instance(new HealthProbe.Grpc(""), "127.0.0.1", server.port())));
             }
-            for (CompletionStage<Finding> each : under) {
+            for (CompletionStage<ProbeResult> each : under) {
                 found.add(each.toCompletableFuture().get(10, TimeUnit.SECONDS));
             }
         }
-        assertThat(found).containsExactly(Finding.PASSED);
+        assertThat(found).containsExactly(ProbeResult.PASSED);
     }
 
     @ParameterizedTest
@@ -191,7 +193,7 @@ class NettyProberTest {
                 "\u00ff\u00ff\u00ff\u0004\0\0\0\0\0"
             })
     void whatSpeaksNoHttp2FailsAsGrpc(String answer) throws Exception {
-        assertThat(found(new HealthProbe.Grpc(""), says(answer)).outcome()).isEqualTo(Checked.Outcome.FAILED);
+        assertThat(found(new HealthProbe.Grpc(""), says(answer)).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
     }
 
     @Test
@@ -204,9 +206,9 @@ class NettyProberTest {
         HealthProbe http = new HealthProbe.Http("/", "");
         int works = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 200 OK\r\n\r\n");
         int fails = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 503 Busy\r\n\r\n");
-        assertThat(foundByTls(http, works)).isEqualTo(Finding.PASSED);
-        assertThat(foundByTls(http, fails)).isEqualTo(Finding.failed("HTTP 503"));
-        assertThat(foundByTls(new HealthProbe.Tcp(), works)).isEqualTo(Finding.PASSED);
+        assertThat(foundByTls(http, works)).isEqualTo(ProbeResult.PASSED);
+        assertThat(foundByTls(http, fails)).isEqualTo(ProbeResult.failed("HTTP 503"));
+        assertThat(foundByTls(new HealthProbe.Tcp(), works)).isEqualTo(ProbeResult.PASSED);
         TestingGrpc grpc = new TestingGrpc(SslContextBuilder.forServer(keys)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
@@ -216,17 +218,17 @@ class NettyProberTest {
                 .build());
         opened.add(grpc);
         grpc.set("obras.v1", 2);
-        assertThat(foundByTls(new HealthProbe.Grpc(""), grpc.port())).isEqualTo(Finding.PASSED);
+        assertThat(foundByTls(new HealthProbe.Grpc(""), grpc.port())).isEqualTo(ProbeResult.PASSED);
         assertThat(foundByTls(new HealthProbe.Grpc("obras.v1"), grpc.port()))
-                .isEqualTo(Finding.failed("not serving (2)"));
+                .isEqualTo(ProbeResult.failed("not serving (2)"));
     }
 
     @Test
     void whatSpeaksNoTlsFailsByTls() throws Exception {
         for (HealthProbe probe :
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
-            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(Finding.failed("no TLS"));
-            assertThat(foundByTls(probe, says(""))).isEqualTo(Finding.failed("no answer within 700 ms"));
+            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("no TLS"));
+            assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no answer within 700 ms"));
         }
     }
 
@@ -235,8 +237,8 @@ class NettyProberTest {
         try (NettyProber careful = new NettyProber(new ProbeTargets(List.of(), List.of(), false), 8)) {
             int port = says("HTTP/1.1 200 OK\r\n\r\n");
             for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
-                Finding finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
-                assertThat(finding.outcome()).as(host).isEqualTo(Checked.Outcome.UNKNOWN);
+                ProbeResult finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
+                assertThat(finding.outcome()).as(host).isEqualTo(CheckResponse.Outcome.UNKNOWN);
                 assertThat(finding.barred()).as(host).isTrue();
             }
         }
@@ -245,17 +247,17 @@ class NettyProberTest {
     @Test
     void moreChecksThanMayBeUnderWayAreNotMade() throws Exception {
         int port = says("");
-        List<java.util.concurrent.CompletableFuture<Finding>> under = new ArrayList<>();
+        List<java.util.concurrent.CompletableFuture<ProbeResult>> under = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             under.add(prober.probe(instance(new HealthProbe.Http("/", ""), "127.0.0.1", port))
                     .toCompletableFuture());
         }
         int unknown = 0;
         for (var each : under) {
-            unknown += each.get(10, TimeUnit.SECONDS).outcome() == Checked.Outcome.UNKNOWN ? 1 : 0;
+            unknown += each.get(10, TimeUnit.SECONDS).outcome() == CheckResponse.Outcome.UNKNOWN ? 1 : 0;
         }
         assertThat(unknown).isEqualTo(4);
-        assertThat(found(new HealthProbe.Tcp(), port)).as("room again").isEqualTo(Finding.PASSED);
+        assertThat(found(new HealthProbe.Tcp(), port)).as("room again").isEqualTo(ProbeResult.PASSED);
     }
 
     @Test
@@ -275,10 +277,10 @@ class NettyProberTest {
         try (NettyProber slow = new NettyProber(HERE, 8, resolver)) {
             for (int i = 0; i < 5; i++) {
                 assertThat(found(slow, instance(tcp, "slow" + i, port).withCheck(brief)))
-                        .isEqualTo(Finding.unknown("the host name wasn't looked up in time"));
+                        .isEqualTo(ProbeResult.unknown("the host name wasn't looked up in time"));
             }
             answers.release(5);
-            assertThat(found(slow, instance(tcp, "quick", port))).isEqualTo(Finding.PASSED);
+            assertThat(found(slow, instance(tcp, "quick", port))).isEqualTo(ProbeResult.PASSED);
             assertThat(asked).as("one for each thread, and the last").hasSizeLessThanOrEqualTo(3);
         }
     }

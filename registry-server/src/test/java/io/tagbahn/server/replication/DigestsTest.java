@@ -15,11 +15,11 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Holding;
+import io.tagbahn.peer.InstanceDigest;
 import io.tagbahn.peer.RegisterCommand;
-import io.tagbahn.peer.Word;
+import io.tagbahn.peer.StatusOverride;
 import io.tagbahn.server.store.Buckets;
-import io.tagbahn.server.store.Held;
+import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
@@ -43,7 +43,7 @@ class DigestsTest {
 
     private final RegistrationStore store = new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
     private int entriesRead;
-    private final Shares shares = new Shares(new Owners() {
+    private final ExpectedCopies shares = new ExpectedCopies(new Owners() {
         @Override
         public Collection<String> homes(InstanceId id) {
             return some(id.value(), 3);
@@ -89,14 +89,14 @@ class DigestsTest {
 
             digests.refresh(store, bucket, now);
 
-            Optional<Held> held = store.held(instance.id(), now);
+            Optional<InstanceSnapshot> held = store.held(instance.id(), now);
             for (int rank = 0; rank < 3; rank++) {
                 for (String node : NODES) {
-                    Optional<Holding> actual = shares.isHome(node, rank, instance.id())
+                    Optional<InstanceDigest> actual = shares.isHome(node, rank, instance.id())
                             ? held.flatMap(is -> shares.actual("self", is))
                             : Optional.empty();
-                    Optional<Holding> expected = shares.isHome("self", rank, instance.id())
-                            ? held.filter(Held::home)
+                    Optional<InstanceDigest> expected = shares.isHome("self", rank, instance.id())
+                            ? held.filter(InstanceSnapshot::home)
                                     .map(is -> shares.expected(is).get(node))
                             : Optional.empty();
                     assertThat(digests.actualHoldings(node, rank, bucket))
@@ -116,8 +116,8 @@ class DigestsTest {
         }
     }
 
-    private static long hash(Optional<Holding> holding) {
-        return holding.map(Shares::inBucket).orElse(0L);
+    private static long hash(Optional<InstanceDigest> holding) {
+        return holding.map(ExpectedCopies::inBucket).orElse(0L);
     }
 
     private ThrowingCallable writeOf(Instance instance, long generation, Random random, Now now) {
@@ -130,8 +130,9 @@ class DigestsTest {
                 () -> store.register(
                         new RegisterCommand(instance, entries, lease, mode, OptionalLong.of(generation)), now),
                 () -> store.apply(
-                        new Change.RecordCopy(instance, entries, generation, 9_000, 9_000, Word.NONE, 0), now),
-                () -> store.apply(new Change.PostedCopy(instance, entries, generation, Word.NONE, 0), now),
+                        new Change.RecordCopy(instance, entries, generation, 9_000, 9_000, StatusOverride.NONE, 0),
+                        now),
+                () -> store.apply(new Change.PostedCopy(instance, entries, generation, StatusOverride.NONE, 0), now),
                 () -> store.apply(new Change.Removal(id, generation, coin), now),
                 () -> store.setStatus(id, coin ? InstanceStatus.UP : InstanceStatus.DRAINING, "", now),
                 () -> store.setVerdict(instance, coin, "", now),
@@ -152,11 +153,12 @@ class DigestsTest {
                 .toList();
         List<String> many = IntStream.range(1_000, 2_000).mapToObj(i -> "t" + i).toList();
         neighbours.forEach(
-                each -> store.apply(new Change.RecordCopy(each, many, 1, 9_000, 9_000, Word.NONE, 0), at(0)));
+                each -> store.apply(new Change.RecordCopy(each, many, 1, 9_000, 9_000, StatusOverride.NONE, 0), at(0)));
         digests.refresh(store, bucket, at(0));
         entriesRead = 0;
 
-        store.apply(new Change.RecordCopy(neighbours.get(0), List.of("s"), 2, 9_000, 9_000, Word.NONE, 0), at(1));
+        store.apply(
+                new Change.RecordCopy(neighbours.get(0), List.of("s"), 2, 9_000, 9_000, StatusOverride.NONE, 0), at(1));
         store.apply(new Change.Removal(neighbours.get(1).id(), 1, false), at(1));
         digests.refresh(store, bucket, at(1));
 
@@ -174,7 +176,7 @@ class DigestsTest {
     @Test
     void heartbeatsHaveNoEntryReadAgain() {
         Instance instance = instance(1);
-        store.apply(new Change.RecordCopy(instance, List.of("s"), 1, 9_000, 9_000, Word.NONE, 0), at(0));
+        store.apply(new Change.RecordCopy(instance, List.of("s"), 1, 9_000, 9_000, StatusOverride.NONE, 0), at(0));
         digests.refresh(store, Buckets.of(instance.id()), at(0));
         int before = entriesRead;
 

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.rpc.CloseReason;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import io.tagbahn.thrift.peer.Gossip;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,7 +48,7 @@ final class PeerTlsTest {
     private Path folder;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final RpcLoops loops = opened(RpcLoops.start("tls-test", 2, System::nanoTime));
+    private final EventLoops loops = opened(EventLoops.start("tls-test", 2, System::nanoTime));
 
     @AfterEach
     void close() throws Exception {
@@ -72,7 +72,7 @@ final class PeerTlsTest {
     }
 
     /** Answers whatever it is sent, and the caller's name in front. */
-    private RpcServer server(Optional<RpcTls> tls) {
+    private RpcServer server(Optional<TlsProvider> tls) {
         RpcService service = RpcService.builder()
                 .method("exchange", Gossip.exchange_args::new, (arguments, call) -> {
                     Gossip.exchange_result result = new Gossip.exchange_result();
@@ -92,7 +92,7 @@ final class PeerTlsTest {
                         : RpcServer.start(loops, free, service, limits));
     }
 
-    private RpcClient client(RpcServer server, Optional<RpcTls> tls) {
+    private RpcClient client(RpcServer server, Optional<TlsProvider> tls) {
         return opened(RpcClient.create(
                 loops,
                 server.address(),
@@ -167,8 +167,8 @@ final class PeerTlsTest {
     @Test
     void nodeOfAnotherClusterIsRefusedThoughItsAuthorityIsTheSame() throws Exception {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
-        RpcTls ours = keys("one", "books", "b").connecting(Optional.empty());
-        RpcTls elsewhere = new RpcTls() {
+        TlsProvider ours = keys("one", "books", "b").connecting(Optional.empty());
+        TlsProvider elsewhere = new TlsProvider() {
             @Override
             public SSLEngine newEngine() {
                 return ours.newEngine();

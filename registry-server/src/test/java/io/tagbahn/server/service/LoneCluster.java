@@ -4,14 +4,14 @@ package io.tagbahn.server.service;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
-import io.tagbahn.server.changes.Keeping;
+import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ClusterMember;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Meaning;
+import io.tagbahn.server.cluster.InferenceEngine;
+import io.tagbahn.server.cluster.LocalStore;
 import io.tagbahn.server.cluster.Membership;
-import io.tagbahn.server.cluster.Stage;
+import io.tagbahn.server.cluster.NodeStage;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.ring.RingMember;
@@ -25,16 +25,16 @@ final class LoneCluster {
 
     private LoneCluster() {}
 
-    static Meaning meaning(LongSupplier ticker) {
-        return new Meaning(
+    static InferenceEngine meaning(LongSupplier ticker) {
+        return new InferenceEngine(
                 OntologyTerms.defaults(),
                 OntologyFiles.inMemory(),
                 1,
                 1_000_000,
-                new Meaning.LogTerms(1, Keeping.of(1_000, 1 << 20, 1 << 20), ticker));
+                new InferenceEngine.LogTerms(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker));
     }
 
-    static Cluster of(LocalReplica replica, Meaning meaning, LongSupplier ticker, InstantSource clock) {
+    static Cluster of(LocalStore replica, InferenceEngine meaning, LongSupplier ticker, InstantSource clock) {
         return new Cluster(
                 "n",
                 new ClusterConfig(
@@ -52,7 +52,7 @@ final class LoneCluster {
                         HostPort.parse("127.0.0.1:2"),
                         Locality.UNKNOWN,
                         RingMember.WEIGHT_USUAL,
-                        Stage.JOINING,
+                        NodeStage.JOINING,
                         MemberState.ALIVE,
                         1)),
                 replica,

@@ -10,8 +10,8 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Meaning;
+import io.tagbahn.server.cluster.InferenceEngine;
+import io.tagbahn.server.cluster.LocalStore;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.StoreLimits;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ class OntologyServiceTest {
 
     private final AtomicLong nanos = new AtomicLong(1);
     private final InstantSource clock = () -> Instant.ofEpochMilli(1_700_000_000_000L + nanos.get() / 1_000_000);
-    private final LocalReplica replica = new LocalReplica(
+    private final LocalStore replica = new LocalStore(
             StoreLimits.defaults(),
             LeaseTerms.defaults(),
             100,
@@ -46,7 +46,7 @@ class OntologyServiceTest {
             clock,
             List.of(),
             words -> CompletableFuture.completedFuture(null));
-    private final Meaning meaning = LoneCluster.meaning(nanos::get);
+    private final InferenceEngine meaning = LoneCluster.meaning(nanos::get);
     private final Cluster cluster = LoneCluster.of(replica, meaning, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.ANSWER_BYTES_LEAST);
     private final RegistryService registry = new RegistryService(

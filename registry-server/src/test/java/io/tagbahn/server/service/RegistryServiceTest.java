@@ -21,8 +21,8 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.LocalReplica;
-import io.tagbahn.server.cluster.Meaning;
+import io.tagbahn.server.cluster.InferenceEngine;
+import io.tagbahn.server.cluster.LocalStore;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.StoreLimits;
@@ -49,7 +49,7 @@ class RegistryServiceTest {
 
     private CompletableFuture<Void> kept = CompletableFuture.completedFuture(null);
     private final List<OperatorStatus> keptWords = new ArrayList<>();
-    private final LocalReplica replica = new LocalReplica(
+    private final LocalStore replica = new LocalStore(
             StoreLimits.defaults(),
             LeaseTerms.defaults(),
             100,
@@ -61,7 +61,7 @@ class RegistryServiceTest {
                 keptWords.addAll(words);
                 return kept;
             });
-    private final Meaning meaning = LoneCluster.meaning(System::nanoTime);
+    private final InferenceEngine meaning = LoneCluster.meaning(System::nanoTime);
     private final Cluster cluster = LoneCluster.of(replica, meaning, System::nanoTime, InstantSource.system());
     private final RegistryService service = new RegistryService(
             replica,

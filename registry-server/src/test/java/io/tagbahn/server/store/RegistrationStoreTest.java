@@ -325,7 +325,7 @@ class RegistrationStoreTest {
     @Test
     void peerStaysTheSameObjectUntilTheInstanceChanges() {
         store.register(request("i", "s"), START);
-        List<Peer> peers = new ArrayList<>();
+        List<InstanceView> peers = new ArrayList<>();
         store.forEachPeer("s", peers::add);
         store.register(request("i", "s", "a"), START);
         store.forEachPeer("a", peers::add);

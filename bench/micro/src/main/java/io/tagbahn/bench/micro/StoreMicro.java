@@ -9,9 +9,9 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.peer.RegisterCommand;
-import io.tagbahn.server.store.Granted;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
@@ -77,9 +77,9 @@ public class StoreMicro {
 
     /** An instance with its 100 tags anew, in a newer generation. */
     @Benchmark
-    public Granted register() {
+    public RegisterResult register() {
         int number = next();
-        Granted granted = store.register(commands.get(number), NOW);
+        RegisterResult granted = store.register(commands.get(number), NOW);
         generations[number] = granted.generation();
         return granted;
     }

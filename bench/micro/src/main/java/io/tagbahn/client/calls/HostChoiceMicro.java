@@ -32,11 +32,11 @@ public class HostChoiceMicro {
     private final List<Instance> instances =
             IntStream.range(0, HOSTS).mapToObj(HostChoiceMicro::host).toList();
     private final HostRoster roster = listed(config, instances);
-    private final HostChoice choice = new HostChoice(config.spread(), 64, System::nanoTime, new SplittableRandom(1));
+    private final HostPicker choice = new HostPicker(config.spread(), 64, System::nanoTime, new SplittableRandom(1));
     private final Caller caller = Caller.of(instances, CallTarget.named("works"), config);
 
     private static HostRoster listed(CallerConfig config, List<Instance> instances) {
-        HostRoster roster = new HostRoster(config, System::nanoTime, new CallTally(CallListener.NONE));
+        HostRoster roster = new HostRoster(config, System::nanoTime, new CallerCounters(CallListener.NONE));
         roster.listed(instances, true);
         return roster;
     }
@@ -53,7 +53,7 @@ public class HostChoiceMicro {
 
     @Benchmark
     public Object chooseHost() {
-        HostChoice.Chosen chosen = choice.choose(roster.hosts(), List.of()).orElseThrow();
+        HostPicker.Chosen chosen = choice.choose(roster.hosts(), List.of()).orElseThrow();
         long now = System.nanoTime();
         chosen.host().settle(chosen.permit(), TrackedHost.FailureOrAnswer.ANSWER, now - 1_000_000, now, false);
         return chosen;

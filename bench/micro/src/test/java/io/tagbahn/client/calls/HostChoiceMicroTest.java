@@ -12,7 +12,7 @@ final class HostChoiceMicroTest {
         HostChoiceMicro micro = new HostChoiceMicro();
         assertThat(micro.chooseHost())
                 .isInstanceOfSatisfying(
-                        HostChoice.Chosen.class,
+                        HostPicker.Chosen.class,
                         chosen -> assertThat(chosen.host().distance()).isEqualTo(1));
         assertThat(micro.blockingCall()).isInstanceOf(CalledHost.class);
         assertThat(micro.asyncCall()).isNotNull();

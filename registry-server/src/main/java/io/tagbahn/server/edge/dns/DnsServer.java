@@ -12,10 +12,10 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.tagbahn.model.Host;
-import io.tagbahn.rpc.RpcLoops;
-import io.tagbahn.server.edge.FrontDoor;
-import io.tagbahn.server.service.MeaningService;
+import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.WatchService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,7 @@ public final class DnsServer implements AutoCloseable {
     private static final int READ_BYTES = 2_048;
     private static final int OUTBOUND_BYTES_MAX = 256 << 10;
 
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final NamesFollower names;
     private final TcpPort tcp;
     private final Bound bound;
@@ -58,23 +58,23 @@ public final class DnsServer implements AutoCloseable {
     private DnsServer(
             DnsTerms terms,
             RegistryService registry,
-            MeaningService meaning,
+            SemanticService meaning,
             WatchService watches,
-            FrontDoor front,
+            AdmissionController front,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
-        this.loops = RpcLoops.start("dns", 1, ticker);
+        this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
         this.names = new NamesFollower(watches, loop, counts);
         Zone zone = new Zone(DomainName.parse(terms.domain()), terms.queries());
         DomainName server = zone.nameServer(self);
         DomainName contact = zone.domain().below("hostmaster");
         long negativeSeconds = terms.negativeTtl().toSeconds();
-        Supplier<Content> authority =
-                () -> Content.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
-        Answers answers = new Answers(
+        Supplier<RecordData> authority =
+                () -> RecordData.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
+        Resolver answers = new Resolver(
                 zone, terms.ttl().toSeconds(), self, authority, registry, meaning, names::names, random, loop);
         Responder responder = new Responder(
                 zone,
@@ -82,7 +82,7 @@ public final class DnsServer implements AutoCloseable {
                 authority,
                 negativeSeconds,
                 terms.udpBytesMax(),
-                new DnsGate(front, loops.times(loop)),
+                new DnsAdmission(front, loops.times(loop)),
                 ticker,
                 counts);
         this.tcp = new TcpPort(
@@ -115,9 +115,9 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             DnsTerms terms,
             RegistryService registry,
-            MeaningService meaning,
+            SemanticService meaning,
             WatchService watches,
-            FrontDoor front,
+            AdmissionController front,
             Host self,
             LongSupplier ticker,
             InstantSource clock,

@@ -51,7 +51,7 @@ final class Reply {
      *
      * @param authority what goes with an answer that there is nothing, and for how long that holds
      */
-    void tell(Query query, Found found, Zone zone, Content authority, long authoritySeconds) {
+    void tell(Query query, Resolution found, Zone zone, RecordData authority, long authoritySeconds) {
         Question question = query.questions().get(0);
         response.addRecord(DnsSection.QUESTION, question);
         advance(question.length());
@@ -90,12 +90,12 @@ final class Reply {
     }
 
     /** A name in the message whose address is known, and where it begins. */
-    private record Told(Content.Pointed pointed, int at) {}
+    private record Told(RecordData.Pointed pointed, int at) {}
 
-    private List<Told> addAnswers(Found found) {
+    private List<Told> addAnswers(Resolution found) {
         List<Told> told = new ArrayList<>();
         boolean isEmpty = true;
-        for (Content answer : found.answers()) {
+        for (RecordData answer : found.answers()) {
             int content = at + POINTER_BYTES + FIXED_BYTES;
             if (add(DnsSection.ANSWER, pointer(Query.HEADER_BYTES), answer, found.seconds())) {
                 isEmpty = false;
@@ -117,7 +117,7 @@ final class Reply {
             byte[] owner = each.at() <= POINTER_OFFSET_MAX
                     ? pointer(each.at())
                     : each.pointed().name().bytes();
-            if (added.add(address) && !add(DnsSection.ADDITIONAL, owner, Content.address(address), seconds)) {
+            if (added.add(address) && !add(DnsSection.ADDITIONAL, owner, RecordData.address(address), seconds)) {
                 return;
             }
         }
@@ -128,7 +128,7 @@ final class Reply {
     }
 
     /** Adds a record where there is room for it. */
-    private boolean add(DnsSection section, byte[] owner, Content content, long seconds) {
+    private boolean add(DnsSection section, byte[] owner, RecordData content, long seconds) {
         int length = owner.length + FIXED_BYTES + content.length();
         if (length > bytesLeft) {
             return false;

@@ -31,22 +31,22 @@ final class Responder {
     private static final Set<DnsRecordType> TRANSFERS = Set.of(DnsRecordType.AXFR, DnsRecordType.IXFR);
 
     private final Zone zone;
-    private final Answers answers;
-    private final Supplier<Content> authority;
+    private final Resolver answers;
+    private final Supplier<RecordData> authority;
     private final long authoritySeconds;
     private final int udpBytesMax;
-    private final DnsGate gate;
+    private final DnsAdmission gate;
     private final LongSupplier ticker;
     private final DnsCounts counts;
     private int waiting;
 
     Responder(
             Zone zone,
-            Answers answers,
-            Supplier<Content> authority,
+            Resolver answers,
+            Supplier<RecordData> authority,
             long authoritySeconds,
             int udpBytesMax,
-            DnsGate gate,
+            DnsAdmission gate,
             LongSupplier ticker,
             DnsCounts counts) {
         this.zone = zone;
@@ -93,7 +93,7 @@ final class Responder {
             return;
         }
         waiting++;
-        CompletionStage<Found> found = answers.to(query.questions().get(0), bytesMax);
+        CompletionStage<Resolution> found = answers.to(query.questions().get(0), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
             gate.waits();
@@ -157,7 +157,7 @@ final class Responder {
         return message;
     }
 
-    private DnsResponse told(Query query, Found found, int bytesMax, Supplier<DnsResponse> response) {
+    private DnsResponse told(Query query, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
         DnsResponse message = begun(query, response);
         new Reply(message, bytesMax, udpBytesMax).tell(query, found, zone, authority.get(), authoritySeconds);
         counts.answered(found.code());

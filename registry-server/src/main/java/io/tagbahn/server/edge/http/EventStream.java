@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The next event is asked for when the reader has taken the one before: a slow reader misses what comes and goes
  * meanwhile, and costs no more memory than one event. Belongs to the loop of its connection.
  */
-final class EventStream implements StreamWaits.Waiter {
+final class EventStream implements StreamGroups.Waiter {
 
     private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
 
     private final Channel channel;
     private final Events events;
     private final SharedEvents shared;
-    private final StreamWaits waits;
+    private final StreamGroups waits;
     private final Sink sink;
     /** The token of the last event, while the reader has not taken enough for another. */
     private @Nullable String heldAt;
@@ -43,7 +43,7 @@ final class EventStream implements StreamWaits.Waiter {
     }
 
     /** @param waits of the loop of the channel */
-    EventStream(Channel channel, Events events, SharedEvents shared, StreamWaits waits, Sink sink) {
+    EventStream(Channel channel, Events events, SharedEvents shared, StreamGroups waits, Sink sink) {
         this.channel = channel;
         this.events = events;
         this.shared = shared;

@@ -14,7 +14,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.server.edge.FrontDoor;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.WebRequest;
 import io.tagbahn.server.edge.WebResponse;
 import java.net.SocketAddress;
@@ -45,10 +45,10 @@ final class Exchange {
     private final HttpRequest request;
     private final SocketAddress peer;
     private final long arrivedNanos;
-    private Routes.Found found = new Routes.Found.NoSuchPath();
-    private @Nullable Target target;
+    private Router.Found found = new Router.Found.NoSuchPath();
+    private @Nullable RequestTarget target;
     private Optional<WebResponse> refusal = Optional.empty();
-    private Optional<FrontDoor.LoopDoor> door = Optional.empty();
+    private Optional<AdmissionController.LoopDoor> door = Optional.empty();
     private boolean isKnown;
     private boolean waits;
     private Criticality waitsAs = Criticality.NORMAL;
@@ -56,7 +56,7 @@ final class Exchange {
 
     /** What an operation has come to. */
     sealed interface Outcome {
-        record Done(Reply.Whole reply) implements Outcome {}
+        record Done(HttpReply.Whole reply) implements Outcome {}
 
         record Streaming(Events events, Events.Event first) implements Outcome {}
 
@@ -117,7 +117,7 @@ final class Exchange {
     }
 
     /** Looks for where the request leads, and whether it is let in, by its head alone. */
-    void open(Optional<FrontDoor.LoopDoor> loopDoor, long waitedNanos, long nowNanos) {
+    void open(Optional<AdmissionController.LoopDoor> loopDoor, long waitedNanos, long nowNanos) {
         door = loopDoor;
         try {
             refusal = refused(waitedNanos, nowNanos);
@@ -155,13 +155,13 @@ final class Exchange {
             return Optional.of(Problems.Problem.of(417, "expectation-failed", "The expectation is not met", expectation)
                     .response());
         }
-        Target asked = Target.parse(request.uri());
+        RequestTarget asked = RequestTarget.parse(request.uri());
         target = asked;
         String method = request.method().name();
         found = shared.api.routes().find(method, asked);
-        if (found instanceof Routes.Found.NoSuchPath) {
+        if (found instanceof Router.Found.NoSuchPath) {
             return Optional.of(Problems.noPath(asked.path()).response());
-        } else if (found instanceof Routes.Found.NoSuchMethod other) {
+        } else if (found instanceof Router.Found.NoSuchMethod other) {
             Map<String, String> allow = Map.of("allow", String.join(", ", other.allowed()));
             return Optional.of(
                     method.equals("OPTIONS")
@@ -171,7 +171,7 @@ final class Exchange {
         if (HttpUtil.getContentLength(request, 0L) > shared.limits.bodyBytesMax()) {
             return Optional.of(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
         }
-        return busy(((Routes.Found.At) found).route(), waitedNanos, nowNanos);
+        return busy(((Router.Found.At) found).route(), waitedNanos, nowNanos);
     }
 
     /**
@@ -212,11 +212,11 @@ final class Exchange {
         begunNanos = shared.ticker.getAsLong();
         if (refusal.isPresent()) {
             WebResponse response = refusal.get();
-            told.accept(this, new Outcome.Done(new Reply.Whole(() -> response)));
+            told.accept(this, new Outcome.Done(new HttpReply.Whole(() -> response)));
             return;
         }
         CompletionStage<? extends Outcome> outcome;
-        Routes.Found.At at = (Routes.Found.At) found;
+        Router.Found.At at = (Router.Found.At) found;
         BiConsumer<Exchange, Outcome> ended = (exchange, end) -> {
             shared.meters.ended(at.route(), end, shared.ticker.getAsLong() - arrivedNanos);
             told.accept(exchange, end);
@@ -244,10 +244,10 @@ final class Exchange {
         return new NullPointerException("no outcome");
     }
 
-    private CompletionStage<? extends Outcome> begin(Routes.Found.At at, ByteBuffer body) {
+    private CompletionStage<? extends Outcome> begin(Router.Found.At at, ByteBuffer body) {
         Map<String, String> headers = Headers.of(request.headers());
         CallContext told = Headers.context(headers);
-        Target asked = target;
+        RequestTarget asked = target;
         if (asked == null) {
             throw new IllegalArgumentException("a request without a target is not begun");
         }
@@ -257,10 +257,11 @@ final class Exchange {
                 .map(usual -> admitted(usual, told))
                 .orElse(told);
         // Whoever changes something may have it written down where that came from.
-        CallContext known = request.method().equals(HttpMethod.GET) ? context : context.withFrom(FrontDoor.shown(peer));
+        CallContext known =
+                request.method().equals(HttpMethod.GET) ? context : context.withFrom(AdmissionController.shown(peer));
         WebRequest web =
                 new WebRequest(request.method().name(), asked.path(), asked.parameters(), headers, body, known);
-        Routes.check(at.route(), web);
+        Router.check(at.route(), web);
         HttpCall call = new HttpCall(web, at.names());
         return at.route().operation().run(call).thenCompose(reply -> outcome(reply, call));
     }
@@ -270,8 +271,8 @@ final class Exchange {
         return shared.front.admitted(told, arrivedNanos, peer);
     }
 
-    private static CompletionStage<? extends Outcome> outcome(Reply reply, HttpCall call) {
-        if (reply instanceof Reply.Stream streaming) {
+    private static CompletionStage<? extends Outcome> outcome(HttpReply reply, HttpCall call) {
+        if (reply instanceof HttpReply.Stream streaming) {
             // Asked for once without waiting: what is wrong with the question is told with a status of its own.
             return streaming
                     .events()
@@ -279,7 +280,7 @@ final class Exchange {
                     .next(call.token(), Duration.ZERO)
                     .thenApply(first -> new Outcome.Streaming(streaming.events(), first));
         }
-        return CompletableFuture.completedFuture(new Outcome.Done((Reply.Whole) reply));
+        return CompletableFuture.completedFuture(new Outcome.Done((HttpReply.Whole) reply));
     }
 
     /** The answer that tells of an outcome; on the loop of the connection. */

@@ -14,7 +14,7 @@ final class HttpMeters {
     private final CallMeters meters;
     private final IdentityHashMap<Route, CallMeters.Meter> byRoute = new IdentityHashMap<>();
 
-    HttpMeters(CallMeters meters, Routes routes) {
+    HttpMeters(CallMeters meters, Router routes) {
         this.meters = meters;
         for (Route route : routes.all()) {
             byRoute.put(route, meters.of(PROTOCOL, route.method() + " " + route.template()));

@@ -11,11 +11,11 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.OpenConnections;
-import io.tagbahn.rpc.RpcLoops;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.FrontDoor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -94,14 +94,14 @@ public final class HttpServer implements AutoCloseable {
      * @throws UncheckedIOException if the address can't be bound
      */
     public static HttpServer start(
-            RpcLoops loops,
+            EventLoops loops,
             InetSocketAddress bind,
-            HttpApi api,
-            FrontDoor front,
+            RestApi api,
+            AdmissionController front,
             CallMeters meters,
             HttpLimits limits,
             InstantSource clock,
-            Optional<RpcTls> tls) {
+            Optional<TlsProvider> tls) {
         boolean isLocal = bind.getAddress() != null && bind.getAddress().isLoopbackAddress();
         return new HttpServer(bind, new HttpShared(isLocal, api, front, meters, limits, loops, clock, tls));
     }

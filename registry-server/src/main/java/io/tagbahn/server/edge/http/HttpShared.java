@@ -5,10 +5,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.FastThreadLocal;
-import io.tagbahn.rpc.RpcLoops;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.FrontDoor;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -30,22 +30,22 @@ final class HttpShared {
 
     private static final long LOG_PAUSE_NANOS = 1_000_000_000L;
 
-    final HttpApi api;
-    final FrontDoor front;
+    final RestApi api;
+    final AdmissionController front;
     final HttpMeters meters;
     final HttpLimits limits;
-    final RpcLoops loops;
+    final EventLoops loops;
     final LongSupplier ticker;
     final HttpCounters counters = new HttpCounters();
     /** Whether the port is meant for this machine alone. */
     final boolean isLocal;
 
-    final Optional<RpcTls> tls;
+    final Optional<TlsProvider> tls;
 
     final SharedEvents events = new SharedEvents(ByteBufAllocator.DEFAULT);
 
-    private final FastThreadLocal<@Nullable Optional<FrontDoor.LoopDoor>> doors = new FastThreadLocal<>();
-    private final FastThreadLocal<@Nullable StreamWaits> waits = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopDoor>> doors = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable StreamGroups> waits = new FastThreadLocal<>();
     private final InstantSource clock;
     private volatile Dated date = new Dated(-1, "");
     private final Object logLock = new Object();
@@ -54,13 +54,13 @@ final class HttpShared {
 
     HttpShared(
             boolean isLocal,
-            HttpApi api,
-            FrontDoor front,
+            RestApi api,
+            AdmissionController front,
             CallMeters meters,
             HttpLimits limits,
-            RpcLoops loops,
+            EventLoops loops,
             InstantSource clock,
-            Optional<RpcTls> tls) {
+            Optional<TlsProvider> tls) {
         this.isLocal = isLocal || limits.localNamesOnly();
         this.tls = tls;
         this.clock = clock;
@@ -73,8 +73,8 @@ final class HttpShared {
     }
 
     /** The door of the loop, on whose thread this runs. */
-    Optional<FrontDoor.LoopDoor> door(EventLoop loop) {
-        Optional<FrontDoor.LoopDoor> door = doors.get();
+    Optional<AdmissionController.LoopDoor> door(EventLoop loop) {
+        Optional<AdmissionController.LoopDoor> door = doors.get();
         if (door == null) {
             door = front.at(loops.times(loop));
             doors.set(door);
@@ -83,11 +83,11 @@ final class HttpShared {
     }
 
     /** The streams that wait on the loop, on whose thread this runs. */
-    StreamWaits waits(EventLoop loop) {
-        StreamWaits ofLoop = waits.get();
+    StreamGroups waits(EventLoop loop) {
+        StreamGroups ofLoop = waits.get();
         if (ofLoop == null) {
-            ofLoop = new StreamWaits(
-                    loop, new StreamTurns(loop, ticker, failure -> logFailure("a stream of events", failure)));
+            ofLoop = new StreamGroups(
+                    loop, new StreamScheduler(loop, ticker, failure -> logFailure("a stream of events", failure)));
             waits.set(ofLoop);
         }
         return ofLoop;

@@ -72,7 +72,7 @@ final class InstanceBody {
                 Map.entry("locality", () -> locality = locality(json)),
                 Map.entry("weight", () -> weight = json.integer()),
                 Map.entry("metadata", () -> metadata = json.map(ENTRIES_MAX, json::text)),
-                Map.entry("status", () -> status = Filter.status("status", json.text())),
+                Map.entry("status", () -> status = InstanceFilter.status("status", json.text())),
                 Map.entry("check", () -> check = Optional.of(CheckBody.read(json))),
                 Map.entry("tags", () -> tags = json.list(TAGS_MAX, () -> tag(json))),
                 Map.entry("leaseMillis", () -> lease = Optional.of(Duration.ofMillis(json.number()))),
@@ -185,7 +185,7 @@ final class InstanceBody {
         return JsonReader.read(bytes, json -> {
             StatusBody body = new StatusBody();
             json.object(Map.of(
-                    "status", () -> body.status = Filter.status("status", json.text()),
+                    "status", () -> body.status = InstanceFilter.status("status", json.text()),
                     "reason", () -> body.reason = Optional.of(json.text())));
             return new StatusWord(needed("status", body.status), body.reason);
         });

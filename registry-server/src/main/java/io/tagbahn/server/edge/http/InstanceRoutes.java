@@ -10,13 +10,13 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.server.service.FoundPeers;
+import io.tagbahn.server.service.DiscoverResult;
 import io.tagbahn.server.service.PeersByTag;
-import io.tagbahn.server.service.Registered;
+import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,40 +47,42 @@ final class InstanceRoutes {
                 new Route(
                         "GET",
                         INSTANCES,
-                        Filter.and("service", "tag", "limit", "cursor"),
-                        CallKind.LISTING,
+                        InstanceFilter.and("service", "tag", "limit", "cursor"),
+                        Operation.LISTING,
                         this::instances),
-                new Route("POST", INSTANCES, Set.of(), CallKind.LEASE, this::registerNew),
-                new Route("GET", INSTANCE, Set.of(), CallKind.LOOKUP, this::instance),
-                new Route("PUT", INSTANCE, Set.of(), CallKind.LEASE, this::register),
-                new Route("DELETE", INSTANCE, Set.of("generation"), CallKind.LEASE, this::deregister),
-                new Route("PUT", INSTANCE + "/lease", Set.of("generation"), CallKind.LEASE, this::renew),
-                new Route("PUT", INSTANCE + "/status", Set.of(), CallKind.LEASE, this::setStatus),
-                new Route("POST", "/v1/heartbeats", Set.of(), CallKind.LEASE, this::heartbeat),
+                new Route("POST", INSTANCES, Set.of(), Operation.LEASE, this::registerNew),
+                new Route("GET", INSTANCE, Set.of(), Operation.LOOKUP, this::instance),
+                new Route("PUT", INSTANCE, Set.of(), Operation.LEASE, this::register),
+                new Route("DELETE", INSTANCE, Set.of("generation"), Operation.LEASE, this::deregister),
+                new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.LEASE, this::renew),
+                new Route("PUT", INSTANCE + "/status", Set.of(), Operation.LEASE, this::setStatus),
+                new Route("POST", "/v1/heartbeats", Set.of(), Operation.LEASE, this::heartbeat),
                 new Route(
                         "GET",
                         "/v1/services/{name}/instances",
-                        Filter.and("tag"),
-                        CallKind.LOOKUP,
+                        InstanceFilter.and("tag"),
+                        Operation.LOOKUP,
                         this::instancesOfService),
-                new Route("GET", "/v1/lookups", Filter.and("tag"), CallKind.LOOKUP, this::lookup),
-                new Route("POST", "/v1/lookups", Filter.PARAMETERS, CallKind.LOOKUP, this::lookupOfMany));
+                new Route("GET", "/v1/lookups", InstanceFilter.and("tag"), Operation.LOOKUP, this::lookup),
+                new Route("POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.LOOKUP, this::lookupOfMany));
     }
 
     // ------------------------------------------------------------ registering
 
-    private CompletionStage<Reply> register(HttpCall call) {
+    private CompletionStage<HttpReply> register(HttpCall call) {
         return registry.register(request(call, Optional.of(call.name())), call.context())
-                .thenApply(grant -> Reply.json(json -> Shapes.grant(json, grant)));
+                .thenApply(grant -> HttpReply.json(json -> JsonViews.grant(json, grant)));
     }
 
-    private CompletionStage<Reply> registerNew(HttpCall call) {
+    private CompletionStage<HttpReply> registerNew(HttpCall call) {
         RegisterRequest request = request(call, Optional.empty());
         Map<String, String> location = Map.of(
                 "location",
-                INSTANCES + "/" + PercentText.encoded(request.instance().id().value()));
+                INSTANCES + "/"
+                        + PercentEncoding.encoded(request.instance().id().value()));
         return registry.register(request, call.context())
-                .thenApply(grant -> Reply.of(() -> Json.answer(201, json -> Shapes.grant(json, grant), location)));
+                .thenApply(grant ->
+                        HttpReply.of(() -> Json.answer(201, json -> JsonViews.grant(json, grant), location)));
     }
 
     private static RegisterRequest request(HttpCall call, Optional<String> id) {
@@ -88,7 +90,7 @@ final class InstanceRoutes {
         return InstanceBody.read(call.request().body(), id);
     }
 
-    private CompletionStage<Reply> deregister(HttpCall call) {
+    private CompletionStage<HttpReply> deregister(HttpCall call) {
         InstanceId id = id(call);
         LeaseRef lease = new LeaseRef(id, call.number("generation"));
         // Who may not look may take out all the same; what comes of it is then told by that alone.
@@ -102,7 +104,7 @@ final class InstanceRoutes {
                     if (!there) {
                         throw new NotFound("instance " + id + " is not registered");
                     }
-                    return Reply.nothing();
+                    return HttpReply.nothing();
                 }));
     }
 
@@ -117,16 +119,16 @@ final class InstanceRoutes {
         throw new IllegalStateException(cause);
     }
 
-    private CompletionStage<Reply> setStatus(HttpCall call) {
+    private CompletionStage<HttpReply> setStatus(HttpCall call) {
         call.wantJson();
         InstanceBody.StatusWord word = InstanceBody.status(call.request().body());
         return registry.setStatus(id(call), word.status(), word.reason(), call.context())
-                .thenApply(done -> Reply.nothing());
+                .thenApply(done -> HttpReply.nothing());
     }
 
     // ------------------------------------------------------------ leases
 
-    private CompletionStage<Reply> renew(HttpCall call) {
+    private CompletionStage<HttpReply> renew(HttpCall call) {
         InstanceId id = id(call);
         LeaseRef lease = new LeaseRef(id, HttpCall.number("generation", call.needed("generation")));
         return registry.heartbeat(List.of(lease), call.context()).thenCompose(result -> {
@@ -134,13 +136,13 @@ final class InstanceRoutes {
                 throw new NotFound("the lease of instance " + id + " is not known: register again");
             }
             return result.superseded().isEmpty()
-                    ? CompletableFuture.completedFuture(Reply.nothing())
+                    ? CompletableFuture.completedFuture(HttpReply.nothing())
                     : superseded(lease, call.context());
         });
     }
 
     /** Who may not look is told no other generation than its own. */
-    private CompletionStage<Reply> superseded(LeaseRef lease, CallContext context) {
+    private CompletionStage<HttpReply> superseded(LeaseRef lease, CallContext context) {
         return registrations
                 .registration(lease.instanceId(), context)
                 .handle((there, error) -> error == null ? there.generation() : lease.generation())
@@ -151,25 +153,25 @@ final class InstanceRoutes {
                 });
     }
 
-    private CompletionStage<Reply> heartbeat(HttpCall call) {
+    private CompletionStage<HttpReply> heartbeat(HttpCall call) {
         call.wantJson();
         return registry.heartbeat(InstanceBody.leases(call.request().body()), call.context())
-                .thenApply(result -> Reply.json(json -> Shapes.heartbeat(json, result)));
+                .thenApply(result -> HttpReply.json(json -> JsonViews.heartbeat(json, result)));
     }
 
     // ------------------------------------------------------------ finding
 
-    private CompletionStage<Reply> instances(HttpCall call) {
-        Filter filter = Filter.of(call);
+    private CompletionStage<HttpReply> instances(HttpCall call) {
+        InstanceFilter filter = InstanceFilter.of(call);
         Optional<String> service = call.parameter("service");
         Set<String> tags =
                 call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
         return registrations
                 .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
-                .thenApply(page -> Reply.json(json -> {
+                .thenApply(page -> HttpReply.json(json -> {
                     json.writeStartObject();
-                    Shapes.list(json, "instances", kept(page, filter, service, tags), Shapes::registered);
-                    Shapes.optional(json, "nextCursor", page.nextCursor());
+                    JsonViews.list(json, "instances", kept(page, filter, service, tags), JsonViews::registered);
+                    JsonViews.optional(json, "nextCursor", page.nextCursor());
                     json.writeBooleanField("degraded", page.degraded());
                     json.writeEndObject();
                 }));
@@ -183,10 +185,10 @@ final class InstanceRoutes {
         }
     }
 
-    private static List<Registered> kept(
-            RegistrationsPage page, Filter filter, Optional<String> service, Set<String> tags) {
-        List<Registered> kept = new ArrayList<>();
-        for (Registered each : page.registrations()) {
+    private static List<RegistrationView> kept(
+            RegistrationsPage page, InstanceFilter filter, Optional<String> service, Set<String> tags) {
+        List<RegistrationView> kept = new ArrayList<>();
+        for (RegistrationView each : page.registrations()) {
             String name = each.instance().serviceName().value();
             if (filter.lets(each.instance(), each.status())
                     && (service.isEmpty() || service.get().equals(name))
@@ -194,36 +196,36 @@ final class InstanceRoutes {
                 kept.add(each);
             }
         }
-        return filter.ordered(kept, Registered::instance);
+        return filter.ordered(kept, RegistrationView::instance);
     }
 
-    private CompletionStage<Reply> instance(HttpCall call) {
+    private CompletionStage<HttpReply> instance(HttpCall call) {
         return registrations
                 .registration(id(call), call.context())
-                .thenApply(found -> Reply.json(json -> Shapes.registered(json, found)));
+                .thenApply(found -> HttpReply.json(json -> JsonViews.registered(json, found)));
     }
 
-    private CompletionStage<Reply> instancesOfService(HttpCall call) {
-        Filter filter = Filter.of(call);
+    private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
+        InstanceFilter filter = InstanceFilter.of(call);
         List<String> tags = call.parameters("tag");
-        CompletionStage<FoundPeers> found = registry.discover(call.name(), call.context());
+        CompletionStage<DiscoverResult> found = registry.discover(call.name(), call.context());
         if (!tags.isEmpty()) {
             found = found.thenCompose(peers -> registry.tagDiscover(tags, call.context())
                     .exceptionally(Problems.whereNoPeers(new PeersByTag(Map.of(), false)))
                     .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
-        return found.thenApply(peers -> Reply.json(json -> {
+        return found.thenApply(peers -> HttpReply.json(json -> {
             json.writeStartObject();
             json.writeStringField("service", call.name());
-            Shapes.peers(json, "instances", filter.of(peers.peers()));
+            JsonViews.peers(json, "instances", filter.of(peers.peers()));
             json.writeBooleanField("degraded", peers.degraded());
             json.writeEndObject();
         }));
     }
 
     /** Those of the service that carry each of the tags. */
-    private static FoundPeers intersection(FoundPeers of, PeersByTag tagged, List<String> tags) {
-        List<Peer> left = new ArrayList<>(of.peers());
+    private static DiscoverResult intersection(DiscoverResult of, PeersByTag tagged, List<String> tags) {
+        List<InstanceView> left = new ArrayList<>(of.peers());
         for (String tag : tags) {
             Set<InstanceId> carrying = new HashSet<>();
             tagged.peers()
@@ -231,29 +233,29 @@ final class InstanceRoutes {
                     .forEach(peer -> carrying.add(peer.instance().id()));
             left.removeIf(peer -> !carrying.contains(peer.instance().id()));
         }
-        return new FoundPeers(left, of.degraded() || tagged.degraded());
+        return new DiscoverResult(left, of.degraded() || tagged.degraded());
     }
 
-    private CompletionStage<Reply> lookup(HttpCall call) {
+    private CompletionStage<HttpReply> lookup(HttpCall call) {
         if (call.parameters("tag").isEmpty()) {
             throw new InvalidArgument("tag", "missing");
         }
         return lookup(call, call.parameters("tag"));
     }
 
-    private CompletionStage<Reply> lookupOfMany(HttpCall call) {
+    private CompletionStage<HttpReply> lookupOfMany(HttpCall call) {
         call.wantJson();
         return lookup(call, InstanceBody.tags(call.request().body()));
     }
 
-    private CompletionStage<Reply> lookup(HttpCall call, List<String> tags) {
-        Filter filter = Filter.of(call);
+    private CompletionStage<HttpReply> lookup(HttpCall call, List<String> tags) {
+        InstanceFilter filter = InstanceFilter.of(call);
         return registry.tagDiscover(tags, call.context())
-                .thenApply(found -> Reply.json(json -> {
-                    Map<String, List<Peer>> kept = new LinkedHashMap<>();
+                .thenApply(found -> HttpReply.json(json -> {
+                    Map<String, List<InstanceView>> kept = new LinkedHashMap<>();
                     found.peers().forEach((tag, peers) -> kept.put(tag, filter.of(peers)));
                     json.writeStartObject();
-                    Shapes.byTag(json, kept);
+                    JsonViews.byTag(json, kept);
                     json.writeBooleanField("degraded", found.degraded());
                     json.writeEndObject();
                 }));

@@ -34,17 +34,17 @@ final class NameRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/v1/entries", PAGED, CallKind.LISTING, this::entries),
-                new Route("GET", "/v1/services", PAGED, CallKind.LISTING, this::services));
+                new Route("GET", "/v1/entries", PAGED, Operation.LISTING, this::entries),
+                new Route("GET", "/v1/services", PAGED, Operation.LISTING, this::services));
     }
 
-    private CompletionStage<Reply> entries(HttpCall call) {
+    private CompletionStage<HttpReply> entries(HttpCall call) {
         NamesQuery query =
                 new NamesQuery(call.parameter("prefix").orElse(""), call.integer("limit"), call.parameter("cursor"));
         return registry.serviceNames(query, call.context()).thenApply(page -> page("entries", page));
     }
 
-    private CompletionStage<Reply> services(HttpCall call) {
+    private CompletionStage<HttpReply> services(HttpCall call) {
         int limit = call.integer("limit").orElse(NAMES_DEFAULT);
         if (limit < 1 || limit > 100_000) {
             throw new InvalidArgument("limit", limit + " is not within 1..100000");
@@ -86,11 +86,11 @@ final class NameRoutes {
         }
     }
 
-    private static Reply page(String name, NamesPage page) {
-        return Reply.json(json -> {
+    private static HttpReply page(String name, NamesPage page) {
+        return HttpReply.json(json -> {
             json.writeStartObject();
-            Shapes.texts(json, name, page.names());
-            Shapes.optional(json, "nextCursor", page.nextCursor());
+            JsonViews.texts(json, name, page.names());
+            JsonViews.optional(json, "nextCursor", page.nextCursor());
             json.writeBooleanField("degraded", page.degraded());
             json.writeEndObject();
         });

@@ -20,27 +20,27 @@ final class NodeRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/health/live", Set.of(), CallKind.ALWAYS, this::live),
-                new Route("GET", "/health/ready", Set.of(), CallKind.ALWAYS, this::ready),
-                new Route("GET", "/v1/status", Set.of(), CallKind.ALWAYS, this::status),
-                new Route("GET", "/v1/members", Set.of(), CallKind.LOOKUP, this::members),
-                new Route("GET", "/v1/owners", Set.of("tag"), CallKind.LOOKUP, this::owners));
+                new Route("GET", "/health/live", Set.of(), Operation.ALWAYS, this::live),
+                new Route("GET", "/health/ready", Set.of(), Operation.ALWAYS, this::ready),
+                new Route("GET", "/v1/status", Set.of(), Operation.ALWAYS, this::status),
+                new Route("GET", "/v1/members", Set.of(), Operation.LOOKUP, this::members),
+                new Route("GET", "/v1/owners", Set.of("tag"), Operation.LOOKUP, this::owners));
     }
 
-    private static CompletionStage<Reply> now(Reply reply) {
+    private static CompletionStage<HttpReply> now(HttpReply reply) {
         return CompletableFuture.completedFuture(reply);
     }
 
-    private CompletionStage<Reply> live(HttpCall call) {
+    private CompletionStage<HttpReply> live(HttpCall call) {
         return now(health(200, "live"));
     }
 
-    private CompletionStage<Reply> ready(HttpCall call) {
+    private CompletionStage<HttpReply> ready(HttpCall call) {
         return now(registry.status().ready() ? health(200, "ready") : health(503, "not ready"));
     }
 
-    private static Reply health(int status, String word) {
-        return Reply.of(() -> Json.answer(
+    private static HttpReply health(int status, String word) {
+        return HttpReply.of(() -> Json.answer(
                 status,
                 json -> {
                     json.writeStartObject();
@@ -50,27 +50,27 @@ final class NodeRoutes {
                 status == 503 ? Map.of("retry-after", "1") : Map.of()));
     }
 
-    private CompletionStage<Reply> status(HttpCall call) {
+    private CompletionStage<HttpReply> status(HttpCall call) {
         NodeStatus status = registry.status(call.context());
-        return now(Reply.json(json -> Shapes.status(json, status)));
+        return now(HttpReply.json(json -> JsonViews.status(json, status)));
     }
 
-    private CompletionStage<Reply> members(HttpCall call) {
+    private CompletionStage<HttpReply> members(HttpCall call) {
         return registry.members(call.context())
-                .thenApply(members -> Reply.json(json -> {
+                .thenApply(members -> HttpReply.json(json -> {
                     json.writeStartObject();
-                    Shapes.list(json, "members", members, Shapes::member);
+                    JsonViews.list(json, "members", members, JsonViews::member);
                     json.writeEndObject();
                 }));
     }
 
-    private CompletionStage<Reply> owners(HttpCall call) {
+    private CompletionStage<HttpReply> owners(HttpCall call) {
         String tag = call.needed("tag");
         return registry.owners(tag, call.context())
-                .thenApply(owners -> Reply.json(json -> {
+                .thenApply(owners -> HttpReply.json(json -> {
                     json.writeStartObject();
                     json.writeStringField("tag", tag);
-                    Shapes.texts(json, "owners", owners);
+                    JsonViews.texts(json, "owners", owners);
                     json.writeEndObject();
                 }));
     }

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletionStage;
  * @param parameters of the query that it knows; one that ends in {@code *} stands for all that begin so. Others are refused
  * @param kind how much its calls matter
  */
-record Route(String method, String template, Set<String> parameters, CallKind kind, Operation operation) {
+record Route(String method, String template, Set<String> parameters, Operation kind, Handler operation) {
 
     /** What the route does; nothing in it blocks. */
     @FunctionalInterface
-    interface Operation {
+    interface Handler {
         /** @return fails with {@link io.tagbahn.model.RegistryException}; throwing one is the same */
-        CompletionStage<Reply> run(HttpCall call);
+        CompletionStage<HttpReply> run(HttpCall call);
     }
 
     List<String> segments() {

@@ -34,43 +34,44 @@ final class TokenRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", TOKENS, Set.of(), CallKind.LOOKUP, this::list),
-                new Route("POST", TOKENS, Set.of(), CallKind.LEASE, this::create),
-                new Route("DELETE", TOKENS + "/{id}", Set.of(), CallKind.LEASE, this::revoke));
+                new Route("GET", TOKENS, Set.of(), Operation.LOOKUP, this::list),
+                new Route("POST", TOKENS, Set.of(), Operation.LEASE, this::create),
+                new Route("DELETE", TOKENS + "/{id}", Set.of(), Operation.LEASE, this::revoke));
     }
 
-    private CompletionStage<Reply> list(HttpCall call) {
+    private CompletionStage<HttpReply> list(HttpCall call) {
         return access.list(call.context())
-                .thenApply(all -> Reply.json(json -> {
+                .thenApply(all -> HttpReply.json(json -> {
                     json.writeStartObject();
-                    Shapes.list(json, "tokens", all, TokenRoutes::info);
+                    JsonViews.list(json, "tokens", all, TokenRoutes::info);
                     json.writeEndObject();
                 }));
     }
 
-    private CompletionStage<Reply> create(HttpCall call) {
+    private CompletionStage<HttpReply> create(HttpCall call) {
         call.wantJson();
         return access.create(request(call.request().body()), call.context())
-                .thenApply(made -> Reply.of(() -> Json.answer(
+                .thenApply(made -> HttpReply.of(() -> Json.answer(
                         201,
                         json -> {
                             json.writeStartObject();
                             json.writeStringField("token", made.token());
                             json.writeFieldName("info");
                             info(json, made.info());
-                            Shapes.texts(json, "warnings", made.warnings());
+                            JsonViews.texts(json, "warnings", made.warnings());
                             json.writeEndObject();
                         },
                         Map.of(
                                 "location",
-                                TOKENS + "/" + PercentText.encoded(made.info().id())))));
+                                TOKENS + "/"
+                                        + PercentEncoding.encoded(made.info().id())))));
     }
 
-    private CompletionStage<Reply> revoke(HttpCall call) {
+    private CompletionStage<HttpReply> revoke(HttpCall call) {
         return access.revoke(call.name(), call.context())
-                .thenApply(missing -> Reply.json(json -> {
+                .thenApply(missing -> HttpReply.json(json -> {
                     json.writeStartObject();
-                    Shapes.texts(json, "notToldYet", missing);
+                    JsonViews.texts(json, "notToldYet", missing);
                     json.writeEndObject();
                 }));
     }
@@ -78,12 +79,12 @@ final class TokenRoutes {
     private static void info(JsonGenerator json, TokenInfo info) throws IOException {
         json.writeStartObject();
         json.writeStringField("id", info.id());
-        Shapes.list(json, "scopes", info.scopes(), (out, scope) -> out.writeString(scope.toString()));
+        JsonViews.list(json, "scopes", info.scopes(), (out, scope) -> out.writeString(scope.toString()));
         json.writeObjectFieldStart("limits");
-        Shapes.texts(json, "names", info.limits().names());
-        Shapes.texts(json, "namePrefixes", info.limits().namePrefixes());
-        Shapes.texts(json, "tagPrefixes", info.limits().tagPrefixes());
-        Shapes.list(json, "concepts", info.limits().concepts(), (out, concept) -> out.writeString(concept.value()));
+        JsonViews.texts(json, "names", info.limits().names());
+        JsonViews.texts(json, "namePrefixes", info.limits().namePrefixes());
+        JsonViews.texts(json, "tagPrefixes", info.limits().tagPrefixes());
+        JsonViews.list(json, "concepts", info.limits().concepts(), (out, concept) -> out.writeString(concept.value()));
         json.writeEndObject();
         json.writeNumberField("createdMillis", info.created().toEpochMilli());
         json.writeStringField("createdBy", info.createdBy());
@@ -93,7 +94,7 @@ final class TokenRoutes {
         if (info.revoked().isPresent()) {
             json.writeNumberField("revokedMillis", info.revoked().get().toEpochMilli());
         }
-        Shapes.optional(json, "note", info.note());
+        JsonViews.optional(json, "note", info.note());
         json.writeEndObject();
     }
 

@@ -30,17 +30,21 @@ final class WatchRoutes {
     }
 
     List<Route> routes() {
-        Set<String> watched = new TreeSet<>(MeaningRoutes.QUERY);
+        Set<String> watched = new TreeSet<>(SemanticRoutes.QUERY);
         watched.addAll(Set.of("tag", "token", "waitMillis"));
         return List.of(
-                new Route("GET", "/v1/watch", watched, CallKind.LISTING, this::watch),
+                new Route("GET", "/v1/watch", watched, Operation.LISTING, this::watch),
                 new Route(
-                        "GET", "/v1/catalog", Set.of("token", "limit", "waitMillis"), CallKind.LISTING, this::catalog));
+                        "GET",
+                        "/v1/catalog",
+                        Set.of("token", "limit", "waitMillis"),
+                        Operation.LISTING,
+                        this::catalog));
     }
 
     // ------------------------------------------------------------ watches
 
-    private CompletionStage<Reply> watch(HttpCall call) {
+    private CompletionStage<HttpReply> watch(HttpCall call) {
         List<String> tags = call.parameters("tag");
         boolean byMeaning = !call.parameters("concept").isEmpty()
                 || !call.parameters("statement").isEmpty();
@@ -48,14 +52,14 @@ final class WatchRoutes {
             throw new InvalidArgument("tag", "either tags, or one concept or statement, can be watched");
         }
         if (byMeaning) {
-            MatchQuery query = MeaningRoutes.query(call);
+            MatchQuery query = SemanticRoutes.query(call);
             Optional<Locality> near = call.near();
             return told(
                     call,
                     (token, wait, context) -> watches.watchMeaning(query, near, token, wait, context),
                     query.explain());
         }
-        for (String name : MeaningRoutes.QUERY) {
+        for (String name : SemanticRoutes.QUERY) {
             if (!call.parameters(name).isEmpty()) {
                 throw new InvalidArgument(name, "means nothing where tags are watched");
             }
@@ -67,7 +71,7 @@ final class WatchRoutes {
         CompletionStage<WatchService.Told> ask(Optional<String> token, Optional<Duration> wait, CallContext context);
     }
 
-    private static CompletionStage<Reply> told(HttpCall call, Question question, boolean explained) {
+    private static CompletionStage<HttpReply> told(HttpCall call, Question question, boolean explained) {
         if (call.wantsEvents()) {
             CallContext lasting = lasting(call);
             return stream(
@@ -81,7 +85,7 @@ final class WatchRoutes {
                                             : Optional.empty())));
         }
         return question.ask(call.token(), call.millis("waitMillis"), call.context())
-                .thenApply(told -> Reply.json(json -> write(json, told, explained)));
+                .thenApply(told -> HttpReply.json(json -> write(json, told, explained)));
     }
 
     /** All that decides on how an answer is written. */
@@ -96,11 +100,11 @@ final class WatchRoutes {
         json.writeStringField("token", told.token());
         json.writeBooleanField("changed", isChange(told));
         if (told.tags().isPresent()) {
-            Shapes.byTag(json, told.tags().get().peers());
+            JsonViews.byTag(json, told.tags().get().peers());
             json.writeBooleanField("degraded", told.tags().get().degraded());
         }
         if (told.meant().isPresent()) {
-            Shapes.matches(json, told.meant().get(), explained);
+            JsonViews.matches(json, told.meant().get(), explained);
         }
         json.writeEndObject();
     }
@@ -113,16 +117,16 @@ final class WatchRoutes {
     /** All that decides on what a stream is told behind an event. */
     private record Asked(String path, Map<String, List<String>> parameters, CallContext context) {}
 
-    private static CompletionStage<Reply> stream(HttpCall call, Events.Source source) {
+    private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
         parameters.remove("token"); // where it began
         Asked asked = new Asked(call.request().path(), parameters, lasting(call));
-        return CompletableFuture.completedFuture(new Reply.Stream(new Events(asked, source)));
+        return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(asked, source)));
     }
 
     // ------------------------------------------------------------ catalogue
 
-    private CompletionStage<Reply> catalog(HttpCall call) {
+    private CompletionStage<HttpReply> catalog(HttpCall call) {
         OptionalInt limit = call.integer("limit");
         if (call.wantsEvents()) {
             CallContext lasting = lasting(call);
@@ -136,13 +140,13 @@ final class WatchRoutes {
                                             : Optional.of(new Events.Data(page, json -> write(json, page))))));
         }
         return watches.catalog(call.token(), limit, call.millis("waitMillis"), call.context())
-                .thenApply(page -> Reply.json(json -> write(json, page)));
+                .thenApply(page -> HttpReply.json(json -> write(json, page)));
     }
 
     private static void write(JsonGenerator json, CatalogPage page) throws IOException {
         json.writeStartObject();
-        Shapes.texts(json, "added", page.added());
-        Shapes.texts(json, "removed", page.removed());
+        JsonViews.texts(json, "added", page.added());
+        JsonViews.texts(json, "removed", page.removed());
         json.writeStringField("token", page.token());
         json.writeBooleanField("more", page.more());
         json.writeBooleanField("reset", page.reset());

@@ -7,10 +7,10 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.peer.ProtocolVersion;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
-import io.tagbahn.rpc.RpcLoops;
-import io.tagbahn.rpc.RpcTls;
+import io.tagbahn.rpc.TlsProvider;
 import io.tagbahn.server.gossip.SeedLookup;
 import io.tagbahn.server.gossip.Streams;
 import io.tagbahn.thrift.peer.Gossip;
@@ -49,12 +49,12 @@ public final class GossipClient implements Streams, SeedLookup {
 
     private static final Logger log = LoggerFactory.getLogger(GossipClient.class);
 
-    private final RpcLoops loops;
+    private final EventLoops loops;
     private final String cluster;
     private final HostPort self;
     private final RandomGenerator random;
-    private final Optional<RpcTls> tls;
-    private final RpcTls seeking;
+    private final Optional<TlsProvider> tls;
+    private final TlsProvider seeking;
     private final boolean encryptsFirst;
     private volatile Consumer<Unauthorized> refused = why -> {};
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
@@ -67,11 +67,11 @@ public final class GossipClient implements Streams, SeedLookup {
      * @param encryptsFirst whether they probably are
      */
     public GossipClient(
-            RpcLoops loops,
+            EventLoops loops,
             String cluster,
             HostPort self,
-            Optional<RpcTls> tls,
-            RpcTls seeking,
+            Optional<TlsProvider> tls,
+            TlsProvider seeking,
             boolean encryptsFirst,
             RandomGenerator random) {
         this.loops = loops;
@@ -189,7 +189,7 @@ public final class GossipClient implements Streams, SeedLookup {
 
     private <A extends TBase<?, ?>, F extends TFieldIdEnum, R extends TBase<R, F>, V> CompletionStage<V> call(
             HostPort to,
-            Optional<RpcTls> security,
+            Optional<TlsProvider> security,
             String method,
             A arguments,
             Supplier<R> newResult,

@@ -5,7 +5,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.peer.ProtocolVersion;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.Answer;
+import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.thrift.peer.Gossip;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +36,7 @@ public final class GossipEdge {
                 .method(
                         "memberAddress",
                         Gossip.memberAddress_args::new,
-                        (arguments, call) -> Answer.of(
+                        (arguments, call) -> ThriftResults.of(
                                 new Gossip.memberAddress_result(),
                                 () -> {
                                     if (!cluster.equals(arguments.getCluster())) {
@@ -73,7 +73,7 @@ public final class GossipEdge {
                 .method(
                         "exchange",
                         Gossip.exchange_args::new,
-                        (arguments, call) -> Answer.of(
+                        (arguments, call) -> ThriftResults.of(
                                 new Gossip.exchange_result(),
                                 () -> {
                                     ProtocolVersion.of(arguments.getMessage())

@@ -7,25 +7,25 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.peer.Applied;
+import io.tagbahn.peer.ApplyResponse;
 import io.tagbahn.peer.Change;
-import io.tagbahn.peer.Checked;
-import io.tagbahn.peer.Compared;
-import io.tagbahn.peer.Copies;
-import io.tagbahn.peer.Decided;
-import io.tagbahn.peer.Decision;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.CompareResponse;
+import io.tagbahn.peer.CopyPage;
 import io.tagbahn.peer.EntryList;
-import io.tagbahn.peer.LeasesLeft;
-import io.tagbahn.peer.Looked;
-import io.tagbahn.peer.NodeView;
-import io.tagbahn.peer.Place;
-import io.tagbahn.peer.Renewed;
+import io.tagbahn.peer.LeaseTtlResponse;
+import io.tagbahn.peer.LookupResponse;
+import io.tagbahn.peer.RenewResponse;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
 import io.tagbahn.peer.TokenPage;
+import io.tagbahn.peer.WriteRequest;
+import io.tagbahn.peer.WriteResponse;
 import io.tagbahn.rpc.RpcClient;
-import io.tagbahn.server.cluster.MeaningReplica;
+import io.tagbahn.server.cluster.InferencePeer;
 import io.tagbahn.server.cluster.RemoteReplica;
-import io.tagbahn.server.cluster.Silence;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.cluster.StallDetector;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
@@ -68,10 +68,10 @@ public final class PeerClient implements RemoteReplica {
     private final LongSupplier ring;
     private final LongSupplier ticker;
     private final long timeoutNanos;
-    private final Silence silence = new Silence();
+    private final StallDetector silence = new StallDetector();
     private final Runnable lost;
     private final AtomicLong lostNanos = new AtomicLong();
-    private final MeaningReplica meaning;
+    private final InferencePeer meaning;
 
     /**
      * A node that is connected with the first call.
@@ -100,7 +100,7 @@ public final class PeerClient implements RemoteReplica {
         this.caller = new PeerCaller(cluster, self);
         this.ring = ring;
         this.ticker = ticker;
-        this.meaning = new MeaningClient(this);
+        this.meaning = new InferenceClient(this);
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<NodeView> hello(long deadlineNanos) {
+    public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
         return call(
                 "hello",
                 deadlineNanos,
@@ -124,7 +124,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Decided> decide(Decision decision, long deadlineNanos) {
+    public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
         return call(
                 "decide",
                 deadlineNanos,
@@ -134,7 +134,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Applied> apply(List<Change> changes, long deadlineNanos) {
+    public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
         return call(
                 "apply",
                 deadlineNanos,
@@ -151,7 +151,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Renewed> renew(List<LeaseRef> leases, long deadlineNanos) {
+    public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
         return call(
                 "renew",
                 deadlineNanos,
@@ -161,7 +161,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<LeasesLeft> leases(List<LeaseRef> leases, long deadlineNanos) {
+    public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
         return call(
                 "leases",
                 deadlineNanos,
@@ -206,7 +206,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Checked> check(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
         return call(
                 "check",
                 deadlineNanos,
@@ -216,7 +216,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Looked<Peer>> lookup(List<String> entries, long deadlineNanos) {
+    public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
         return call(
                 "lookup",
                 deadlineNanos,
@@ -226,8 +226,8 @@ public final class PeerClient implements RemoteReplica {
     }
 
     /** The form that came is the form that goes on to the caller. */
-    static Peer peer(ServicePeer wire) {
-        Peer peer = new Peer(WireInstance.fromPeer(wire));
+    static InstanceView peer(ServicePeer wire) {
+        InstanceView peer = new InstanceView(WireInstance.fromPeer(wire));
         peer.form(ServicePeer.class, instance -> wire);
         return peer;
     }
@@ -248,7 +248,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Copies> registrations(Place place, Set<String> among, int limit, long deadlineNanos) {
+    public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
         return call(
                 "registrations",
                 deadlineNanos,
@@ -259,7 +259,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Copies> copies(String asker, Place place, long deadlineNanos) {
+    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
         return call(
                 "copies",
                 deadlineNanos,
@@ -269,7 +269,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Copies> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+    public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
         return call(
                 "copiesOf",
                 deadlineNanos,
@@ -280,7 +280,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Compared> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+    public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
         List<Long> wire = new ArrayList<>(buckets.length);
         for (long bucket : buckets) {
             wire.add(bucket);
@@ -294,7 +294,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public MeaningReplica meaning() {
+    public InferencePeer meaning() {
         return meaning;
     }
 
@@ -312,7 +312,7 @@ public final class PeerClient implements RemoteReplica {
         Span current = Span.current();
         Span asking = current == null ? null : current.asking(method, id);
         A sent = arguments.apply(caller.toWire(ring.getAsLong(), deadlineNanos, nowNanos, asking));
-        Silence.Sent then = silence.sent(lateReplies());
+        StallDetector.Sent then = silence.sent(lateReplies());
         CompletionStage<V> answer = client.call(method, sent, newResult, left).handle((result, error) -> {
             note(error, then, left.toNanos(), deadlineNanos);
             if (error != null) {
@@ -334,7 +334,7 @@ public final class PeerClient implements RemoteReplica {
         return Span.carried(answer.whenComplete((done, error) -> asking.end(error)));
     }
 
-    private void note(@Nullable Throwable error, Silence.Sent then, long allowedNanos, long deadlineNanos) {
+    private void note(@Nullable Throwable error, StallDetector.Sent then, long allowedNanos, long deadlineNanos) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause == null || cause instanceof RegistryFault) {
             silence.heard();

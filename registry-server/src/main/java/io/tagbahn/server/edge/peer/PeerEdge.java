@@ -2,23 +2,23 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Decision;
 import io.tagbahn.peer.LoggedChanges;
+import io.tagbahn.peer.WriteRequest;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.changes.Changes;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Replica;
-import io.tagbahn.server.edge.Answer;
+import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
-import io.tagbahn.wire.KeptPeer;
+import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireChange;
 import io.tagbahn.wire.WireLease;
 import io.tagbahn.wire.WireLog;
-import io.tagbahn.wire.WireMeaning;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WirePeer;
+import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +79,7 @@ public final class PeerEdge {
         service.method(
                 "hello",
                 Peer.hello_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.hello_result(),
                         () -> admitted(arguments.getCaller(), call, Replica::hello)
                                 .thenApply(WirePeer::toWire),
@@ -87,10 +87,10 @@ public final class PeerEdge {
         service.method(
                 "decide",
                 Peer.decide_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.decide_result(),
                         () -> admitted(arguments.getCaller(), call, (self, deadline) -> {
-                            Decision decision = WirePeer.fromWire(arguments.getDecision());
+                            WriteRequest decision = WirePeer.fromWire(arguments.getDecision());
                             return self.decide(decision, deadline)
                                     .thenApply(decided -> WirePeer.toWire(decided, decision, arguments.isBrief()));
                         }),
@@ -98,7 +98,7 @@ public final class PeerEdge {
         service.method(
                 "apply",
                 Peer.apply_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.apply_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -110,7 +110,7 @@ public final class PeerEdge {
         service.method(
                 "renew",
                 Peer.renew_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.renew_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -122,7 +122,7 @@ public final class PeerEdge {
         service.method(
                 "leases",
                 Peer.leases_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.leases_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -137,7 +137,7 @@ public final class PeerEdge {
         service.method(
                 "draw",
                 Peer.draw_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.draw_result(),
                         () -> admitted(
                                 arguments.getCaller(),
@@ -147,19 +147,19 @@ public final class PeerEdge {
         service.method(
                 "lookup",
                 Peer.lookup_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.lookup_result(),
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
                                         (self, deadline) -> self.lookup(arguments.getEntries(), deadline))
-                                .thenApply(looked ->
-                                        WirePeer.toWire(looked, peer -> peer.form(ServicePeer.class, KeptPeer::new))),
+                                .thenApply(looked -> WirePeer.toWire(
+                                        looked, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
                         Peer.lookup_result::setSuccess));
         service.method(
                 "entries",
                 Peer.entries_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.entries_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -177,7 +177,7 @@ public final class PeerEdge {
         service.method(
                 "tokens",
                 Peer.tokens_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.tokens_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -189,7 +189,7 @@ public final class PeerEdge {
         service.method(
                 "tokensChanged",
                 Peer.tokensChanged_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.tokensChanged_result(),
                         () -> admitted(
                                 arguments.getCaller(),
@@ -202,7 +202,7 @@ public final class PeerEdge {
         service.method(
                 "check",
                 Peer.check_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.check_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -217,7 +217,7 @@ public final class PeerEdge {
         service.method(
                 "registrations",
                 Peer.registrations_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.registrations_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -232,7 +232,7 @@ public final class PeerEdge {
         service.method(
                 "copies",
                 Peer.copies_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.copies_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -246,7 +246,7 @@ public final class PeerEdge {
         service.method(
                 "copiesOf",
                 Peer.copiesOf_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.copiesOf_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -258,7 +258,7 @@ public final class PeerEdge {
         service.method(
                 "compare",
                 Peer.compare_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.compare_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -279,7 +279,7 @@ public final class PeerEdge {
         long waitMillis = Math.max(0, Math.min(CHANGES_WAIT_MILLIS_MAX, arguments.getWaitMillis()));
         return self.meaning()
                 .changes(
-                        arguments.isTouches() ? Changes.Log.TOUCHES : Changes.Log.ENTRIES,
+                        arguments.isTouches() ? ChangeLogs.Log.TOUCHES : ChangeLogs.Log.ENTRIES,
                         Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
                         Math.max(0, Math.min(CHANGES_MAX, arguments.getLimit())),
                         Duration.ofMillis(waitMillis),
@@ -290,7 +290,7 @@ public final class PeerEdge {
         service.method(
                 "changes",
                 Peer.changes_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.changes_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -301,20 +301,20 @@ public final class PeerEdge {
         service.method(
                 "match",
                 Peer.match_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.match_result(),
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
                                         (self, deadline) -> self.meaning()
-                                                .match(WireMeaning.fromWire(arguments.getQuestion()), deadline))
-                                .thenApply(matched -> WireMeaning.toWire(
-                                        matched, peer -> peer.form(ServicePeer.class, KeptPeer::new))),
+                                                .match(WireSemantics.fromWire(arguments.getQuestion()), deadline))
+                                .thenApply(matched -> WireSemantics.toWire(
+                                        matched, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
                         Peer.match_result::setSuccess));
         service.method(
                 "ontologies",
                 Peer.ontologies_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.ontologies_result(),
                         () -> admitted(
                                         arguments.getCaller(),
@@ -325,7 +325,7 @@ public final class PeerEdge {
         service.method(
                 "ontologyPart",
                 Peer.ontologyPart_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.ontologyPart_result(),
                         () -> admitted(
                                 arguments.getCaller(),
@@ -339,7 +339,7 @@ public final class PeerEdge {
         service.method(
                 "ontologyChanged",
                 Peer.ontologyChanged_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Peer.ontologyChanged_result(),
                         () -> admitted(
                                 arguments.getCaller(),

@@ -9,7 +9,7 @@ import org.apache.jena.sparql.expr.ExprEvalException;
  * The places in a regular expression at which its matcher can be stopped though it reads no character.
  *
  * <p>A checkpoint is an empty look-ahead. It always matches, and a matcher with transparent bounds asks the
- * {@link Watched} text for its length there. One stands wherever a matcher goes on after a choice: at the start of a
+ * {@link MeteredText} text for its length there. One stands wherever a matcher goes on after a choice: at the start of a
  * group or an alternative, and after a repetition. Syntax that could hide such a place is refused.
  */
 final class Checkpoints {

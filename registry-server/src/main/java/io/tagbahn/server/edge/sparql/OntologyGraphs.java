@@ -83,7 +83,7 @@ final class OntologyGraphs {
         Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
         OntologyDocument document;
         try {
-            document = Answers.within(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
+            document = BlockingCalls.within(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
                     .document();
         } catch (NotFound e) {
             return GraphFactory.createDefaultGraph(); // removed since the list was read

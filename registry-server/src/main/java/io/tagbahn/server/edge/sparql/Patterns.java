@@ -36,7 +36,7 @@ final class Patterns {
                 compiled.put(key, known);
             }
         }
-        return known.matcher(new Watched(text, budget)).useTransparentBounds(true); // for the checkpoints
+        return known.matcher(new MeteredText(text, budget)).useTransparentBounds(true); // for the checkpoints
     }
 
     private static Pattern compile(String pattern, String flags) {

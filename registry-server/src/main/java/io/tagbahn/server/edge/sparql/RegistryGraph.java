@@ -16,11 +16,11 @@ import org.apache.jena.util.iterator.WrappedIterator;
 /** A copy of the registry as triples, for one query. */
 final class RegistryGraph extends GraphBase {
 
-    private final RegistryCopy copy;
-    private final Meant meant;
+    private final RegistrySnapshot copy;
+    private final InferredMatches meant;
     private final Budget budget;
 
-    RegistryGraph(RegistryCopy copy, Meant meant, Budget budget) {
+    RegistryGraph(RegistrySnapshot copy, InferredMatches meant, Budget budget) {
         this.copy = copy;
         this.meant = meant;
         this.budget = budget;
@@ -32,10 +32,10 @@ final class RegistryGraph extends GraphBase {
         Node subject = pattern.getMatchSubject();
         Node predicate = pattern.getMatchPredicate();
         Node object = pattern.getMatchObject();
-        if (predicate != null && Meant.PREDICATES.contains(predicate)) {
+        if (predicate != null && InferredMatches.PREDICATES.contains(predicate)) {
             return iterator(meant(subject, predicate, object));
         }
-        if (predicate != null && predicate.equals(Terms.ANSWERS_FOR)) {
+        if (predicate != null && predicate.equals(RegistryVocabulary.ANSWERS_FOR)) {
             return iterator(answering(subject, object));
         }
         if (subject != null) {
@@ -43,13 +43,13 @@ final class RegistryGraph extends GraphBase {
             copy.telling(subject, budget).ifPresent(thing -> tell(thing, pattern, told));
             return iterator(told);
         }
-        if (predicate != null && RegistryCopy.isIndexed(predicate)) {
+        if (predicate != null && RegistrySnapshot.isIndexed(predicate)) {
             return object == null
                     ? new Indexed(predicate)
                     : iterator(found(copy.subjects(predicate, object, budget), predicate, object));
         }
         if (predicate != null && object != null) {
-            if (predicate.equals(Terms.METADATA) || predicate.equals(Terms.NAMED_PORT)) {
+            if (predicate.equals(RegistryVocabulary.METADATA) || predicate.equals(RegistryVocabulary.NAMED_PORT)) {
                 List<Triple> told = new ArrayList<>();
                 copy.telling(object, budget).ifPresent(thing -> tell(thing, pattern, told));
                 return iterator(told);
@@ -65,7 +65,7 @@ final class RegistryGraph extends GraphBase {
         });
     }
 
-    private void tell(Described thing, Triple pattern, List<Triple> into) {
+    private void tell(DescribedResource thing, Triple pattern, List<Triple> into) {
         thing.tell((subject, predicate, object) -> {
             budget.step();
             if (isLike(pattern.getMatchSubject(), subject)
@@ -100,7 +100,7 @@ final class RegistryGraph extends GraphBase {
 
     private List<Triple> answering(Node subject, Node object) {
         if (subject == null && object != null) {
-            return found(copy.tagTermsAnswering(object, budget), Terms.ANSWERS_FOR, object);
+            return found(copy.tagTermsAnswering(object, budget), RegistryVocabulary.ANSWERS_FOR, object);
         }
         List<Triple> triples = new ArrayList<>();
         Iterable<Node> terms = subject == null ? copy.tagTerms(budget) : List.of(subject);
@@ -108,7 +108,7 @@ final class RegistryGraph extends GraphBase {
             for (Node answered : copy.answeredBy(term)) {
                 budget.hold();
                 if (object == null || object.equals(answered)) {
-                    triples.add(Triple.create(term, Terms.ANSWERS_FOR, answered));
+                    triples.add(Triple.create(term, RegistryVocabulary.ANSWERS_FOR, answered));
                 }
             }
         }
@@ -150,7 +150,7 @@ final class RegistryGraph extends GraphBase {
     /** What all things tell, one after the other. */
     private final class Told extends NiceIterator<Triple> {
         private final Triple pattern;
-        private final Iterator<Described> things;
+        private final Iterator<DescribedResource> things;
         private List<Triple> told = List.of();
         private int next;
 
@@ -164,7 +164,7 @@ final class RegistryGraph extends GraphBase {
             Node predicate = pattern.getMatchPredicate();
             while (next == told.size() && things.hasNext()) {
                 budget.step();
-                Described thing = things.next();
+                DescribedResource thing = things.next();
                 if (predicate == null || thing.has(predicate)) {
                     told = new ArrayList<>();
                     next = 0;

@@ -6,13 +6,13 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.server.service.MeaningService;
 import io.tagbahn.server.service.OntologyService;
-import io.tagbahn.server.service.Registered;
+import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.service.SemanticService;
+import io.tagbahn.server.store.InstanceView;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,14 +46,14 @@ final class RegistryReader {
     private final SparqlTerms terms;
     private final LongSupplier ticker;
     private final InstantSource clock;
-    private SoftReference<RegistryCopy> last = new SoftReference<>(null);
+    private SoftReference<RegistrySnapshot> last = new SoftReference<>(null);
     private long lastWords;
 
     /** The front door. */
     record Services(
             RegistryService registry,
             RegistrationsService registrations,
-            MeaningService meaning,
+            SemanticService meaning,
             OntologyService ontologies) {}
 
     RegistryReader(Services services, SparqlTerms terms, LongSupplier ticker, InstantSource clock) {
@@ -64,8 +64,8 @@ final class RegistryReader {
     }
 
     /** A copy that is young enough; one thread reads it, and others that want one wait. */
-    synchronized RegistryCopy copy(CallContext context, Budget budget) {
-        RegistryCopy known = last.get();
+    synchronized RegistrySnapshot copy(CallContext context, Budget budget) {
+        RegistrySnapshot known = last.get();
         long now = ticker.getAsLong();
         long words = services.registry().operatorWords();
         if (known != null
@@ -74,32 +74,32 @@ final class RegistryReader {
                 && known.ageNanos(now) <= Math.max(terms.copyAge().toNanos(), READING_SHARE * known.tookNanos())) {
             return known;
         }
-        RegistryCopy fresh = read(context, budget);
+        RegistrySnapshot fresh = read(context, budget);
         last = new SoftReference<>(fresh);
         lastWords = words;
         return fresh;
     }
 
-    private RegistryCopy read(CallContext context, Budget budget) {
+    private RegistrySnapshot read(CallContext context, Budget budget) {
         long began = ticker.getAsLong();
         Instant readAt = clock.instant();
-        List<Member> members = Answers.within(services.registry().members(within(context, budget)), left(budget));
+        List<Member> members = BlockingCalls.within(services.registry().members(within(context, budget)), left(budget));
         List<OntologyInfo> ontologies =
-                Answers.within(services.ontologies().list(within(context, budget)), left(budget));
-        Closure closure = Answers.within(services.meaning().closure(within(context, budget)), left(budget));
+                BlockingCalls.within(services.ontologies().list(within(context, budget)), left(budget));
+        Closure closure = BlockingCalls.within(services.meaning().closure(within(context, budget)), left(budget));
         Map<String, String> tags = new HashMap<>();
-        List<Registered> registrations = new ArrayList<>();
+        List<RegistrationView> registrations = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
         boolean degraded = false;
         long bytes = 0;
         do {
             budget.stepForAll();
-            RegistrationsPage page = Answers.within(
+            RegistrationsPage page = BlockingCalls.within(
                     services.registrations().registrations(cursor, OptionalInt.of(PAGE), within(context, budget)),
                     left(budget));
-            for (Registered registered : page.registrations()) {
+            for (RegistrationView registered : page.registrations()) {
                 List<String> shared = new ArrayList<>(registered.tags().size());
-                bytes += 2L * Peer.encodedBytesMax(registered.instance());
+                bytes += 2L * InstanceView.encodedBytesMax(registered.instance());
                 for (String tag : registered.tags()) {
                     String known = tags.putIfAbsent(tag, tag);
                     bytes += TAG_REFERENCE_BYTES + (known == null ? TAG_BYTES + 2L * tag.length() : 0);
@@ -116,8 +116,8 @@ final class RegistryReader {
             degraded |= page.degraded();
             cursor = page.nextCursor();
         } while (cursor.isPresent());
-        return new RegistryCopy(
-                new RegistryCopy.Read(registrations, members, ontologies, closure, readAt, degraded),
+        return new RegistrySnapshot(
+                new RegistrySnapshot.Read(registrations, members, ontologies, closure, readAt, degraded),
                 began,
                 ticker.getAsLong() - began);
     }

@@ -12,10 +12,10 @@ import io.tagbahn.semantics.Jena;
 import io.tagbahn.server.edge.WebRequest;
 import io.tagbahn.server.edge.WebResource;
 import io.tagbahn.server.edge.WebResponse;
-import io.tagbahn.server.service.MeaningService;
 import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.SemanticService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     static final String DEGRADED_HEADER = "tagbahn-degraded";
 
     private final RegistryReader reader;
-    private final MeaningService meaning;
+    private final SemanticService meaning;
     private final OntologyGraphs ontologies;
     private final SparqlTerms terms;
     private final BooleanSupplier isBusy;
@@ -69,7 +69,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     public SparqlResource(
             RegistryService registry,
             RegistrationsService registrations,
-            MeaningService meaning,
+            SemanticService meaning,
             OntologyService ontologies,
             SparqlTerms terms,
             BooleanSupplier isBusy,
@@ -183,7 +183,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     private WebResponse answered(SparqlRequest request, CallContext context, Budget budget) {
         Query query = CheckedQuery.parse(request.query());
         boolean graph = query.isConstructType() || query.isDescribeType();
-        Optional<AnswerForm> form = AnswerForm.of(request.accept(), graph);
+        Optional<ResultFormat> form = ResultFormat.of(request.accept(), graph);
         if (form.isEmpty()) {
             return problem(
                     406,
@@ -192,19 +192,19 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                             : "tables are told in application/sparql-results+json, application/sparql-results+xml, text/csv"
                                     + " and text/tab-separated-values");
         }
-        RegistryCopy copy = reader.copy(context, budget);
+        RegistrySnapshot copy = reader.copy(context, budget);
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(copy.ageNanos(ticker.getAsLong()))));
         if (copy.isDegraded()) {
             headers.put(DEGRADED_HEADER, "true");
         }
         headers.put("vary", "accept");
-        return new Questions(
+        return new QueryRun(
                         request,
                         query,
                         form.get(),
                         copy,
-                        new Meant(meaning, context),
+                        new InferredMatches(meaning, context),
                         ontologies,
                         context,
                         terms,

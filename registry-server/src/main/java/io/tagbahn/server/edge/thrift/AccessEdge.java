@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.Answer;
+import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.server.service.AccessService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireAccess;
@@ -13,12 +13,12 @@ public final class AccessEdge {
     private AccessEdge() {}
 
     /** @param gate that has let the calls in */
-    public static RpcService serviceOf(AccessService access, ThriftGate gate) {
+    public static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
         RpcService.Builder service = RpcService.builder();
         service.method(
                 "createToken",
                 Discovery.createToken_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.createToken_result(),
                         () -> access.create(
                                         WireAccess.fromWire(arguments.getQuery()),
@@ -28,7 +28,7 @@ public final class AccessEdge {
         service.method(
                 "listTokens",
                 Discovery.listTokens_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.listTokens_result(),
                         () -> access.list(gate.admitted(arguments.getContext(), call))
                                 .thenApply(all ->
@@ -37,7 +37,7 @@ public final class AccessEdge {
         service.method(
                 "revokeToken",
                 Discovery.revokeToken_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.revokeToken_result(),
                         () -> access.revoke(
                                 arguments.getQuery().getId(),

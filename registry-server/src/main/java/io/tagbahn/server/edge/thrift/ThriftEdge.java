@@ -8,12 +8,12 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.Answer;
-import io.tagbahn.server.service.FoundPeers;
+import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.service.DiscoverResult;
 import io.tagbahn.server.service.NamesQuery;
 import io.tagbahn.server.service.PeersByTag;
 import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.store.Peer;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryResult;
 import io.tagbahn.thrift.LeaseGrant;
@@ -23,7 +23,7 @@ import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TagDiscoveryResult;
-import io.tagbahn.wire.KeptPeer;
+import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
@@ -43,15 +43,15 @@ import org.jspecify.annotations.Nullable;
 public final class ThriftEdge {
 
     private final RegistryService registry;
-    private final ThriftGate door;
+    private final ThriftAdmission door;
 
-    private ThriftEdge(RegistryService registry, ThriftGate door) {
+    private ThriftEdge(RegistryService registry, ThriftAdmission door) {
         this.registry = registry;
         this.door = door;
     }
 
     /** @param door that has let the calls in */
-    public static RpcService serviceOf(RegistryService registry, ThriftGate door) {
+    public static RpcService serviceOf(RegistryService registry, ThriftAdmission door) {
         ThriftEdge edge = new ThriftEdge(registry, door);
         RpcService.Builder service = RpcService.builder();
         edge.addWrites(service);
@@ -64,21 +64,21 @@ public final class ThriftEdge {
         service.method(
                 "register",
                 Registry.register_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Registry.register_result(),
                         () -> register(arguments.getQuery(), call),
                         Registry.register_result::setSuccess));
         service.method(
                 "advertise",
                 Discovery.advertise_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.advertise_result(),
                         () -> register(arguments.getQuery(), call),
                         Discovery.advertise_result::setSuccess));
         service.method(
                 "heartbeat",
                 Discovery.heartbeat_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.heartbeat_result(),
                         () -> registry.heartbeat(
                                         WireLease.fromWire(arguments.getQuery()),
@@ -88,7 +88,7 @@ public final class ThriftEdge {
         service.method(
                 "deregister",
                 Discovery.deregister_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.deregister_result(),
                         () -> {
                             LeaseRef lease = WireLease.fromWire(
@@ -100,7 +100,7 @@ public final class ThriftEdge {
         service.method(
                 "setStatus",
                 Discovery.setStatus_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.setStatus_result(),
                         () -> setStatus(arguments.getQuery(), call),
                         (result, done) -> {}));
@@ -110,7 +110,7 @@ public final class ThriftEdge {
         service.method(
                 "discover",
                 Discovery.discover_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.discover_result(),
                         () -> registry.discover(
                                         arguments.getQuery().getServiceName(),
@@ -120,7 +120,7 @@ public final class ThriftEdge {
         service.method(
                 "tagDiscover",
                 Discovery.tagDiscover_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.tagDiscover_result(),
                         () -> registry.tagDiscover(
                                         arguments.getQuery().getServiceTags(),
@@ -130,7 +130,7 @@ public final class ThriftEdge {
         service.method(
                 "serviceNames",
                 Discovery.serviceNames_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.serviceNames_result(),
                         () -> registry.serviceNames(
                                         fromWire(arguments.getQuery()),
@@ -143,7 +143,7 @@ public final class ThriftEdge {
         service.method(
                 "members",
                 Discovery.members_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.members_result(),
                         () -> registry.members(context(arguments.getContext(), call))
                                 .thenApply(members -> members.stream()
@@ -153,14 +153,14 @@ public final class ThriftEdge {
         service.method(
                 "owners",
                 Discovery.owners_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.owners_result(),
                         () -> registry.owners(arguments.getTag(), context(arguments.getContext(), call)),
                         Discovery.owners_result::setSuccess));
         service.method(
                 "status",
                 Discovery.status_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.status_result(),
                         () -> CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))),
                         Discovery.status_result::setSuccess));
@@ -207,7 +207,7 @@ public final class ThriftEdge {
                 Optional.ofNullable(query.getCursor()));
     }
 
-    private static DiscoveryResult toWire(FoundPeers found) {
+    private static DiscoveryResult toWire(DiscoverResult found) {
         DiscoveryResult result = new DiscoveryResult(peers(found.peers()));
         if (found.degraded()) {
             result.setDegraded(true);
@@ -225,10 +225,10 @@ public final class ThriftEdge {
         return result;
     }
 
-    static List<ServicePeer> peers(List<Peer> peers) {
+    static List<ServicePeer> peers(List<InstanceView> peers) {
         List<ServicePeer> wire = new ArrayList<>(peers.size());
-        for (Peer peer : peers) {
-            wire.add(peer.form(ServicePeer.class, KeptPeer::new));
+        for (InstanceView peer : peers) {
+            wire.add(peer.form(ServicePeer.class, EncodedServicePeer::new));
         }
         return wire;
     }

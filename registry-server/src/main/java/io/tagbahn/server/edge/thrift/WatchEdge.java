@@ -7,14 +7,14 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.edge.Answer;
+import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.server.service.WatchService;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
-import io.tagbahn.wire.WireMeaning;
+import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -25,28 +25,28 @@ import org.jspecify.annotations.Nullable;
 public final class WatchEdge {
 
     private final WatchService watches;
-    private final ThriftGate door;
+    private final ThriftAdmission door;
 
-    private WatchEdge(WatchService watches, ThriftGate door) {
+    private WatchEdge(WatchService watches, ThriftAdmission door) {
         this.watches = watches;
         this.door = door;
     }
 
     /** @param door that has let the calls in */
-    public static RpcService serviceOf(WatchService watches, ThriftGate door) {
+    public static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
         WatchEdge edge = new WatchEdge(watches, door);
         RpcService.Builder service = RpcService.builder();
         service.method(
                 "catalog",
                 Discovery.catalog_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.catalog_result(),
                         () -> edge.catalog(arguments.getQuery(), call).thenApply(WatchEdge::toWire),
                         Discovery.catalog_result::setSuccess));
         service.method(
                 "watch",
                 Discovery.watch_args::new,
-                (arguments, call) -> Answer.of(
+                (arguments, call) -> ThriftResults.of(
                         new Discovery.watch_result(),
                         () -> edge.watch(arguments.getQuery(), call),
                         Discovery.watch_result::setSuccess));
@@ -77,11 +77,11 @@ public final class WatchEdge {
             SemanticQuery semantic = query.getTarget().getSemantic();
             MatchQuery meant;
             try {
-                meant = WireMeaning.fromWire(semantic);
+                meant = WireSemantics.fromWire(semantic);
             } catch (InvalidArgument e) {
                 throw e.within("target.semantic");
             }
-            return watches.watchMeaning(meant, WireMeaning.near(semantic), token, wait, context)
+            return watches.watchMeaning(meant, WireSemantics.near(semantic), token, wait, context)
                     .thenApply(told -> toWire(told, meant.explain()));
         }
         throw new InvalidArgument("target", "neither serviceTags nor semantic");
@@ -91,7 +91,7 @@ public final class WatchEdge {
         boolean changed = told.tags().isPresent() || told.meant().isPresent();
         WatchResult result = new WatchResult(told.token(), changed);
         told.tags().ifPresent(found -> result.setTags(ThriftEdge.toWire(found)));
-        told.meant().ifPresent(found -> result.setSemantic(MeaningEdge.toWire(found, explained)));
+        told.meant().ifPresent(found -> result.setSemantic(SemanticEdge.toWire(found, explained)));
         return result;
     }
 

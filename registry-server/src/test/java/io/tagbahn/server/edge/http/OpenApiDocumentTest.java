@@ -27,7 +27,7 @@ final class OpenApiDocumentTest {
     private static JsonNode document() {
         try {
             return new ObjectMapper()
-                    .readTree(StandardCharsets.UTF_8.decode(HttpApi.document()).toString());
+                    .readTree(StandardCharsets.UTF_8.decode(RestApi.document()).toString());
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -35,7 +35,7 @@ final class OpenApiDocumentTest {
 
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are looked at, nothing is called
     private static List<Route> routes() {
-        return HttpApi.of(null, null, null, null, null, null, List.of(), Optional.empty())
+        return RestApi.of(null, null, null, null, null, null, List.of(), Optional.empty())
                 .routes()
                 .all();
     }

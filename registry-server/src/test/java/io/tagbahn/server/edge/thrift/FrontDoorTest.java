@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.rpc.CallGate;
+import io.tagbahn.rpc.AdmissionHook;
+import io.tagbahn.rpc.EncodedResponse;
 import io.tagbahn.rpc.LoopTimes;
-import io.tagbahn.rpc.ReadyAnswer;
 import io.tagbahn.rpc.RpcCall;
+import io.tagbahn.server.admission.AdmissionDecision;
 import io.tagbahn.server.admission.AdmissionMode;
 import io.tagbahn.server.admission.AdmissionTerms;
-import io.tagbahn.server.admission.Decision;
-import io.tagbahn.server.edge.FrontDoor;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Registry;
@@ -39,11 +39,11 @@ final class FrontDoorTest {
     private boolean othersHaveRoom;
     private boolean hasQuota = true;
     private final List<String> asked = new ArrayList<>();
-    private final FrontDoor front = front(AdmissionMode.ENFORCE);
-    private final CallGate.Door door = new ThriftGate(front).door(new LoopTimes(() -> nowNanos));
+    private final AdmissionController front = front(AdmissionMode.ENFORCE);
+    private final AdmissionHook.Door door = new ThriftAdmission(front).door(new LoopTimes(() -> nowNanos));
 
-    private FrontDoor front(AdmissionMode mode) {
-        return new FrontDoor(
+    private AdmissionController front(AdmissionMode mode) {
+        return new AdmissionController(
                 new AdmissionTerms(mode, Duration.ofMillis(10), Duration.ofMillis(200), Duration.ofSeconds(2), 100),
                 () -> othersHaveRoom,
                 caller -> asked.add(caller) && hasQuota,
@@ -52,7 +52,7 @@ final class FrontDoorTest {
     }
 
     /** Has far too many calls of a method come for a while, by a loop that never sleeps. */
-    private void overload(CallGate.Door on, String method) {
+    private void overload(AdmissionHook.Door on, String method) {
         for (int i = 0; i < 5_000; i++) {
             nowNanos += MILLI / 10;
             boolean begun = on.refusal(method, 50 * MILLI, nowNanos).isEmpty();
@@ -61,7 +61,7 @@ final class FrontDoorTest {
     }
 
     private static Overloaded error(Optional<? extends TSerializable> refusal) {
-        TSerializable answer = ((ReadyAnswer) refusal.orElseThrow()).answer();
+        TSerializable answer = ((EncodedResponse) refusal.orElseThrow()).answer();
         if (answer instanceof Discovery.heartbeat_result result) {
             return (Overloaded) WireErrors.error(result).orElseThrow();
         }
@@ -85,10 +85,13 @@ final class FrontDoorTest {
         assertThat(error(door.refusal("watch", 101 * MILLI, nowNanos))).isNotNull();
         assertThat(door.refusal("heartbeat", 1_999 * MILLI, nowNanos)).isEmpty();
         assertThat(error(door.refusal("heartbeat", 2_001 * MILLI, nowNanos))).isNotNull();
-        assertThat(front.counts().counted(Decision.LATE, Criticality.SHEDDABLE)).isEqualTo(1);
-        assertThat(front.counts().counted(Decision.LATE, Criticality.NORMAL)).isEqualTo(1);
-        assertThat(front.counts().counted(Decision.LATE, Criticality.CRITICAL)).isEqualTo(1);
-        assertThat(front.counts().counted(Decision.ADMITTED, Criticality.CRITICAL))
+        assertThat(front.counts().counted(AdmissionDecision.LATE, Criticality.SHEDDABLE))
+                .isEqualTo(1);
+        assertThat(front.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
+                .isEqualTo(1);
+        assertThat(front.counts().counted(AdmissionDecision.LATE, Criticality.CRITICAL))
+                .isEqualTo(1);
+        assertThat(front.counts().counted(AdmissionDecision.ADMITTED, Criticality.CRITICAL))
                 .isEqualTo(1);
     }
 
@@ -123,7 +126,7 @@ final class FrontDoorTest {
         for (Class<?> service : new Class<?>[] {Discovery.Iface.class, Registry.Iface.class}) {
             for (var method : service.getMethods()) {
                 boolean always = method.getName().equals("status");
-                assertThat(Refusals.of(method.getName()).isPresent())
+                assertThat(OverloadResponses.of(method.getName()).isPresent())
                         .as(method.getName())
                         .isEqualTo(!always);
             }
@@ -132,13 +135,13 @@ final class FrontDoorTest {
 
     @Test
     void whoeverObservesOnlyBeginsAllAndCountsWhatWouldBeRefused() {
-        FrontDoor observing = front(AdmissionMode.OBSERVE);
-        CallGate.Door looking = new ThriftGate(observing).door(new LoopTimes(() -> nowNanos));
+        AdmissionController observing = front(AdmissionMode.OBSERVE);
+        AdmissionHook.Door looking = new ThriftAdmission(observing).door(new LoopTimes(() -> nowNanos));
         assertThat(looking.refusal("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
-        assertThat(observing.counts().counted(Decision.LATE, Criticality.NORMAL))
+        assertThat(observing.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
                 .isEqualTo(1);
-        FrontDoor off = front(AdmissionMode.OFF);
-        assertThat(new ThriftGate(off)
+        AdmissionController off = front(AdmissionMode.OFF);
+        assertThat(new ThriftAdmission(off)
                         .door(new LoopTimes(() -> nowNanos))
                         .refusal("tagDiscover", 300 * MILLI, nowNanos))
                 .isEmpty();
@@ -153,7 +156,8 @@ final class FrontDoorTest {
         }
         assertThat(door.refusal("tagDiscover", 0, nowNanos)).isPresent();
         assertThat(door.refusal("heartbeat", 0, nowNanos)).isEmpty();
-        assertThat(front.counts().counted(Decision.CROWDED, Criticality.NORMAL)).isEqualTo(1);
+        assertThat(front.counts().counted(AdmissionDecision.CROWDED, Criticality.NORMAL))
+                .isEqualTo(1);
         door.answered("tagDiscover", MILLI);
         assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
     }
@@ -171,56 +175,58 @@ final class FrontDoorTest {
     void aCallThatSaysItIsSheddableGoesFirst() {
         CallContext sheddable = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.SHEDDABLE);
         assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftGate(front).admitted(sheddable, call()).criticality())
+        assertThat(new ThriftAdmission(front).admitted(sheddable, call()).criticality())
                 .isEqualTo(Criticality.SHEDDABLE);
         overload(door, "watch");
         int refused = 0;
         for (int i = 0; i < 100; i++) {
             assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
             try {
-                new ThriftGate(front).admitted(sheddable, call());
+                new ThriftAdmission(front).admitted(sheddable, call());
             } catch (Overloaded e) {
                 refused++;
             }
         }
         assertThat(refused).isGreaterThan(50);
         assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftGate(front).admitted(null, call()).criticality()).isEqualTo(Criticality.NORMAL);
+        assertThat(new ThriftAdmission(front).admitted(null, call()).criticality())
+                .isEqualTo(Criticality.NORMAL);
     }
 
     @Test
     void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() {
         CallContext named = new CallContext().setCaller("greedy");
         assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftGate(front).admitted(named, call()).caller()).contains("greedy");
-        assertThat(new ThriftGate(front).admitted(null, call()).caller()).isEmpty();
+        assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
+        assertThat(new ThriftAdmission(front).admitted(null, call()).caller()).isEmpty();
         assertThat(asked).containsExactly("greedy", "0.0.0.0");
         hasQuota = false;
-        assertThatThrownBy(() -> new ThriftGate(front).admitted(named, call()))
+        assertThatThrownBy(() -> new ThriftAdmission(front).admitted(named, call()))
                 .isInstanceOfSatisfying(Overloaded.class, refusal -> {
                     assertThat(refusal.signal()).isEqualTo(Signal.RETRY_AFTER);
                     assertThat(refusal.retryAfter()).isPresent();
                 });
-        assertThat(front.counts().counted(Decision.OVER_QUOTA, Criticality.NORMAL))
+        assertThat(front.counts().counted(AdmissionDecision.OVER_QUOTA, Criticality.NORMAL))
                 .isEqualTo(1);
         assertThat(door.refusal("heartbeat", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftGate(front).admitted(named, call()).caller()).contains("greedy");
+        assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
     }
 
     @Test
     void theTimeThatACallHasSpentHereIsTakenFromItsDeadline() {
         RpcCall call = call();
         nowNanos += 30 * MILLI;
-        assertThat(new ThriftGate(front)
+        assertThat(new ThriftAdmission(front)
                         .admitted(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ofMillis(70));
         nowNanos += 100 * MILLI;
-        assertThat(new ThriftGate(front)
+        assertThat(new ThriftAdmission(front)
                         .admitted(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ZERO);
-        assertThat(front.counts().counted(Decision.EXPIRED, Criticality.NORMAL)).isEqualTo(1);
+        assertThat(front.counts().counted(AdmissionDecision.EXPIRED, Criticality.NORMAL))
+                .isEqualTo(1);
     }
 
     @Test
@@ -228,7 +234,7 @@ final class FrontDoorTest {
         CallContext claim = new CallContext()
                 .setCriticality(io.tagbahn.thrift.Criticality.CRITICAL)
                 .setDeadlineMillis(1);
-        ThriftGate gate = new ThriftGate(front);
+        ThriftAdmission gate = new ThriftAdmission(front);
         RpcCall call = call();
         assertThat(door.refusal("watch", 0, nowNanos)).isEmpty();
         nowNanos += 2 * MILLI;

@@ -9,8 +9,8 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.rpc.RpcLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.access.Token;
@@ -62,7 +62,7 @@ class OtherLanguagesIT {
 
     private final Map<String, String> access = new HashMap<>();
     private Node node;
-    private RpcLoops loops;
+    private EventLoops loops;
     private RpcServer nodeInTrouble;
 
     @BeforeEach
@@ -72,7 +72,7 @@ class OtherLanguagesIT {
                 "127.0.0.1:0",
                 "node.data-dir",
                 folder.resolve("data").toString())));
-        loops = RpcLoops.start("errors", 1, System::nanoTime);
+        loops = EventLoops.start("errors", 1, System::nanoTime);
         nodeInTrouble = RpcServer.start(
                 loops,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

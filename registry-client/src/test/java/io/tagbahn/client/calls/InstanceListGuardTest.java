@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class InstanceListGuardTest {
+
+    private static final Instance A = instance("10.0.0.1:80");
+    private static final Instance B = instance("10.0.0.2:80");
+
+    private final InstanceListGuard heard = new InstanceListGuard();
+    private Duration now = Duration.ofHours(1);
+
+    private static Instance instance(String address) {
+        return Instance.of(new ServiceName("books"), HostPort.parse(address));
+    }
+
+    private void listed(boolean complete, Instance... instances) {
+        heard.listed(List.of(instances), complete, now.toNanos());
+    }
+
+    private List<Instance> believed() {
+        return heard.believed(now.toNanos()).orElseThrow();
+    }
+
+    private void unheardFor(Duration time) {
+        heard.unheard(now.toNanos());
+        now = now.plus(time);
+        heard.unheard(now.toNanos());
+    }
+
+    @Test
+    void nothingIsKnownBeforeTheFirstList() {
+        assertThat(heard.believed(now.toNanos())).isEmpty();
+        listed(true);
+        assertThat(believed()).isEmpty();
+    }
+
+    @Test
+    void aCompleteListReplacesTheOneBeforeAtOnce() {
+        listed(true, A, B);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
+
+    @Test
+    void whatAnIncompleteListLacksIsKeptForALease() {
+        listed(true, A);
+        listed(false, B);
+        assertThat(believed()).containsExactly(B, A);
+        now = now.plus(InstanceListGuard.DOUBT).minusNanos(1);
+        listed(false, B);
+        assertThat(believed()).containsExactly(B, A);
+        now = now.plusNanos(1);
+        assertThat(believed()).containsExactly(B);
+    }
+
+    @Test
+    void aCompleteListEndsTheDoubt() {
+        listed(true, A);
+        listed(false, B);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
+
+    @Test
+    void anEmptyListIsDoubted() {
+        listed(true, A);
+        listed(true);
+        assertThat(believed()).containsExactly(A);
+        now = now.plus(InstanceListGuard.DOUBT);
+        assertThat(believed()).isEmpty();
+    }
+
+    @Test
+    void whatIsMissingAfterAnOutageIsKeptUntilItMayHaveRegisteredAgain() {
+        listed(true, A, B);
+        unheardFor(RecoveryWindow.OUTAGE_MIN);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B, A);
+        now = now.plus(InstanceListGuard.DOUBT);
+        assertThat(believed()).containsExactly(B);
+        listed(true, A);
+        assertThat(believed()).as("the outage is long over").containsExactly(A);
+    }
+
+    @Test
+    void aRegistryThatCouldNotBeAskedForAMomentIsBelieved() {
+        listed(true, A, B);
+        unheardFor(RecoveryWindow.OUTAGE_MIN.minusNanos(1));
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
+
+    @Test
+    void aChangeLongAfterAnOutageIsBelieved() {
+        listed(true, A, B);
+        unheardFor(Duration.ofMinutes(1));
+        now = now.plus(InstanceListGuard.DOUBT);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
+
+    @Test
+    void oneFailedQuestionIsNoOutage() {
+        listed(true, A, B);
+        unheardFor(Duration.ZERO);
+        now = now.plusSeconds(5);
+        listed(true, B);
+        assertThat(believed()).containsExactly(B);
+    }
+}

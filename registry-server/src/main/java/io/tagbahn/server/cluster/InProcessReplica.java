@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.peer.ApplyResponse;
+import io.tagbahn.peer.Change;
+import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.peer.CompareResponse;
+import io.tagbahn.peer.CopyPage;
+import io.tagbahn.peer.EntryList;
+import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.peer.LeaseTtlResponse;
+import io.tagbahn.peer.LookupResponse;
+import io.tagbahn.peer.RenewResponse;
+import io.tagbahn.peer.ReplicaStatus;
+import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.peer.TokenPage;
+import io.tagbahn.peer.WriteRequest;
+import io.tagbahn.peer.WriteResponse;
+import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.Digests;
+import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.store.Buckets;
+import io.tagbahn.server.store.DeregisterResult;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.RegisterResult;
+import io.tagbahn.server.store.Tombstone;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** This node as a place where data is, for itself and for the others. */
+final class InProcessReplica implements Replica {
+
+    /** Holdings in one answer to a comparison; buckets beyond it are for the next one. */
+    private static final int HOLDINGS_MAX = 20_000;
+
+    private final String id;
+    private final LocalStore replica;
+    private final Ownership state;
+    private final InferencePeer meaning;
+    private final int copyBytesMax;
+    private volatile @Nullable Quotas quotas;
+    private volatile @Nullable TokenTable tokens;
+    private volatile @Nullable HealthChecker health;
+
+    /** @param copyBytesMax bytes of copies in one answer; one alone may take more */
+    InProcessReplica(String id, LocalStore replica, Ownership state, InferencePeer meaning, int copyBytesMax) {
+        this.id = id;
+        this.replica = replica;
+        this.state = state;
+        this.meaning = meaning;
+        this.copyBytesMax = copyBytesMax;
+    }
+
+    void keepAccounts(Quotas kept) {
+        quotas = kept;
+    }
+
+    @Override
+    public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
+        if (callers.size() != wanted.size() || callers.size() > Quotas.CALLERS_MAX) {
+            return CompletableFuture.failedFuture(new InvalidArgument(
+                    "wanted",
+                    wanted.size() + " of " + callers.size() + " callers; " + Quotas.CALLERS_MAX + " are legal"));
+        }
+        Quotas kept = quotas;
+        return CompletableFuture.completedFuture(kept == null ? wanted : kept.draw(callers, wanted));
+    }
+
+    /** From now on others may have instances checked here. */
+    void check(HealthChecker keeper) {
+        health = keeper;
+    }
+
+    @Override
+    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
+        HealthChecker keeper = health;
+        return keeper == null
+                ? CompletableFuture.completedFuture(
+                        new CheckResponse(state.node(), CheckResponse.Outcome.UNKNOWN, "this node checks nothing"))
+                : keeper.once(instance, deadlineNanos)
+                        .thenApply(finding -> new CheckResponse(state.node(), finding.outcome(), finding.reason()));
+    }
+
+    /** From now on others may ask for these tokens. */
+    void share(TokenTable held) {
+        tokens = held;
+    }
+
+    private TokenTable tokens() {
+        TokenTable held = tokens;
+        if (held == null) {
+            throw new NotReady("this node keeps no tokens", Optional.empty());
+        }
+        return held;
+    }
+
+    @Override
+    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
+        return CompletableFuture.completedFuture(tokens().page(state.node(), digest, after));
+    }
+
+    @Override
+    public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
+        return tokens().take(lines.stream().map(TokenLine::read).toList());
+    }
+
+    @Override
+    public InferencePeer meaning() {
+        return meaning;
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public boolean isStalled() {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
+        return CompletableFuture.completedFuture(state.node());
+    }
+
+    @Override
+    public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
+        if (decision instanceof WriteRequest.Registration registration) {
+            return replica.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
+                RegisterResult granted = store.register(registration.command(), now);
+                return decided(granted.generation(), store.held(decision.id(), now), granted.removed());
+            });
+        } else if (decision instanceof WriteRequest.Deregistration deregistration) {
+            return replica.write(decision.id(), 0, deadlineNanos, (store, now) -> {
+                DeregisterResult done = store.deregister(deregistration.lease(), now);
+                return new WriteResponse(
+                        state.node(), done.generation(), done.known(), Optional.empty(), done.removed());
+            });
+        } else if (decision instanceof WriteRequest.StatusChange change) {
+            return replica.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
+                    .thenApply(held ->
+                            decided(held.map(InstanceSnapshot::generation).orElse(0L), held, List.of()));
+        }
+        throw new IllegalArgumentException("unknown decision " + decision);
+    }
+
+    private WriteResponse decided(long generation, Optional<InstanceSnapshot> held, List<String> removed) {
+        Optional<Change.RecordCopy> record = held.filter(InstanceSnapshot::home).map(ExpectedCopies::record);
+        return new WriteResponse(state.node(), generation, record.isPresent(), record, removed);
+    }
+
+    @Override
+    public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
+        return replica.take(changes, deadlineNanos).thenApply(outcomes -> new ApplyResponse(state.node(), outcomes));
+    }
+
+    @Override
+    public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
+        return replica.heartbeat(leases, deadlineNanos).thenApply(result -> new RenewResponse(state.node(), result));
+    }
+
+    @Override
+    public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
+        return replica.write(deadlineNanos, (store, now) -> {
+            List<Long> left = new ArrayList<>(leases.size());
+            for (LeaseRef lease : leases) {
+                left.add(store.held(lease.instanceId(), now)
+                        .filter(held -> held.home() && held.generation() == lease.generation())
+                        .map(InstanceSnapshot::leftMillis)
+                        .orElse(LeaseTtlResponse.UNKNOWN));
+            }
+            return new LeaseTtlResponse(state.node(), left);
+        });
+    }
+
+    @Override
+    public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
+        // What is covered has to be looked up first: what is filled in between would be missing.
+        Coverage coverage = state.coverage();
+        List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(entries.size());
+        for (String entry : entries) {
+            boolean whole = coverage.covers(entry);
+            List<InstanceView> peers = new ArrayList<>(1);
+            replica.forEachPeer(entry, peers::add);
+            // After that: what this node owns no more it may have let go of meanwhile.
+            found.add(new LookupResponse.Found<>(peers, whole && state.view().ownsForWrites(entry)));
+        }
+        return CompletableFuture.completedFuture(new LookupResponse<>(state.node(), found));
+    }
+
+    @Override
+    public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
+        ReplicaStatus node = state.node();
+        ClusterView view = state.view();
+        boolean check = state.mayHoldOthers();
+        List<String> entries = new ArrayList<>();
+        boolean[] more = new boolean[1];
+        replica.visitEntries(prefix, after, entry -> {
+            // Where rings differ between nodes for a while, the asker may mean another one than this node reads.
+            if (check && !view.ownsForWrites(entry)) {
+                return true;
+            }
+            more[0] = entries.size() == limit;
+            if (!more[0]) {
+                entries.add(entry);
+            }
+            return !more[0];
+        });
+        return CompletableFuture.completedFuture(new EntryList(node, entries, more[0]));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
+        Optional<InvalidArgument> wrong = wrong(place);
+        if (wrong.isPresent()) {
+            return CompletableFuture.failedFuture(wrong.get());
+        }
+        ReplicaStatus node = state.node();
+        ClusterView view = state.view();
+        return replica.write(
+                deadlineNanos,
+                (store, now) -> new RecordPage(id, view, among, limit, copyBytesMax).from(place, node, store, now));
+    }
+
+    private static Optional<InvalidArgument> wrong(ScanCursor place) {
+        return place.bucket() < 0 || place.bucket() >= Buckets.COUNT
+                ? Optional.of(new InvalidArgument(
+                        "place", "bucket " + place.bucket() + " is not within 0.." + (Buckets.COUNT - 1)))
+                : Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
+        Optional<InvalidArgument> wrong = wrong(place);
+        if (wrong.isPresent()) {
+            return CompletableFuture.failedFuture(wrong.get());
+        }
+        CopyPages.Asked asked = asked(asker);
+        return replica.write(deadlineNanos, (store, now) -> CopyPages.page(asked, place, store, now));
+    }
+
+    private CopyPages.Asked asked(String asker) {
+        ReplicaStatus node = state.node();
+        ExpectedCopies shares = state.view().presentShares();
+        return new CopyPages.Asked(id, asker, node, state.view(), shares, copyBytesMax);
+    }
+
+    @Override
+    public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+        CopyPages.Asked asked = asked(asker);
+        return replica.write(deadlineNanos, (store, now) -> CopyPages.of(asked, ids, store, now));
+    }
+
+    @Override
+    public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+        if (buckets.length != Buckets.COUNT) {
+            return CompletableFuture.failedFuture(
+                    new InvalidArgument("buckets", buckets.length + " are not " + Buckets.COUNT));
+        }
+        ReplicaStatus node = state.node();
+        Digests digests = state.view().digests();
+        ExpectedCopies shares = digests.shares();
+        List<Integer> different = new ArrayList<>();
+        List<InstanceDigest> holdings = new ArrayList<>();
+        long[] bytes = new long[1];
+        long refusals = state.shortfall().refusals();
+        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+                    List<InstanceDigest> here = new ArrayList<>();
+                    digests.refresh(store, bucket, now);
+                    long sum = digests.actual(asker, rank, bucket);
+                    for (Tombstone gone : store.gone(bucket, now)) {
+                        if (!gone.ended() && shares.isHome(asker, rank, gone.id()) && shares.isHome(id, gone.id())) {
+                            InstanceDigest holding = ExpectedCopies.holding(gone);
+                            here.add(holding);
+                            sum += ExpectedCopies.inBucket(holding);
+                        }
+                    }
+                    if (sum != buckets[bucket] && holdings.size() < HOLDINGS_MAX && bytes[0] < copyBytesMax) {
+                        here.addAll(digests.actualHoldings(asker, rank, bucket));
+                        different.add(bucket);
+                        holdings.addAll(here);
+                        here.forEach(holding -> bytes[0] += BatchLimits.bytesOf(holding));
+                    }
+                })
+                .thenApply(done -> {
+                    state.compared(asker, rank, refusals, different.isEmpty());
+                    return new CompareResponse(node, different, holdings);
+                });
+    }
+}

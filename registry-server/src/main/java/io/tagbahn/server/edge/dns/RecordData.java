@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.dns;
+
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.tagbahn.model.Host;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** What one record of an answer says, without the name that it is said of. */
+final class RecordData {
+
+    static final DnsRecordType HINFO = DnsRecordType.valueOf(13);
+
+    private static final int SERVICE_FIXED_BYTES = 6;
+
+    private final DnsRecordType type;
+    private final byte[] bytes;
+    private final Optional<Pointed> pointed;
+
+    /**
+     * A name within the content whose address is worth telling as well.
+     *
+     * @param offset where the name begins in the content
+     */
+    record Pointed(DomainName name, int offset, InetAddress address) {}
+
+    private RecordData(DnsRecordType type, byte[] bytes, Optional<Pointed> pointed) {
+        this.type = type;
+        this.bytes = bytes;
+        this.pointed = pointed;
+    }
+
+    static DnsRecordType typeOf(InetAddress address) {
+        return address.getAddress().length == 4 ? DnsRecordType.A : DnsRecordType.AAAA;
+    }
+
+    static RecordData address(InetAddress address) {
+        return new RecordData(typeOf(address), address.getAddress(), Optional.empty());
+    }
+
+    /** SRV (RFC 2782); its name is written in full, as the RFC wants it. */
+    static RecordData service(int weight, int port, Host host, Zone zone) {
+        DomainName name = zone.nameOf(host);
+        ByteBuffer bytes = ByteBuffer.allocate(SERVICE_FIXED_BYTES + name.length())
+                .putShort((short) 0)
+                .putShort((short) weight)
+                .putShort((short) port)
+                .put(name.bytes());
+        return new RecordData(
+                DnsRecordType.SRV,
+                bytes.array(),
+                host.address().map(address -> new Pointed(name, SERVICE_FIXED_BYTES, address)));
+    }
+
+    static RecordData nameServer(DomainName name, Optional<InetAddress> address) {
+        return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Pointed(name, 0, known)));
+    }
+
+    /** What a question for everything is answered with (RFC 8482, section 4.2). */
+    static RecordData nothingInParticular() {
+        byte[] why = "RFC8482".getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer bytes = ByteBuffer.allocate(why.length + 2)
+                .put((byte) why.length)
+                .put(why)
+                .put((byte) 0);
+        return new RecordData(HINFO, bytes.array(), Optional.empty());
+    }
+
+    /** @param negativeSeconds how long it may be remembered that there is nothing */
+    static RecordData authority(DomainName server, DomainName contact, long serial, long negativeSeconds) {
+        ByteBuffer bytes = ByteBuffer.allocate(server.length() + contact.length() + 20)
+                .put(server.bytes())
+                .put(contact.bytes())
+                .putInt((int) serial)
+                .putInt(3600)
+                .putInt(600)
+                .putInt(86_400)
+                .putInt((int) negativeSeconds);
+        return new RecordData(DnsRecordType.SOA, bytes.array(), Optional.empty());
+    }
+
+    DnsRecordType type() {
+        return type;
+    }
+
+    int length() {
+        return bytes.length;
+    }
+
+    void put(ByteBuffer out) {
+        out.put(bytes);
+    }
+
+    Optional<Pointed> pointed() {
+        return pointed;
+    }
+}

@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.dns;
+
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Host;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.service.PeersByTag;
+import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.SemanticDiscoverResult;
+import io.tagbahn.server.service.SemanticService;
+import io.tagbahn.server.store.InstanceView;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the registry has to say to questions of DNS. Confined to one thread, on which it also goes on after lookups. */
+final class Resolver {
+
+    private static final Logger log = LoggerFactory.getLogger(Resolver.class);
+
+    /** No record of an answer is shorter. */
+    private static final int RECORD_BYTES_MIN = 16;
+
+    /** More at one address makes no difference. */
+    private static final int WEIGHTS_MAX = Integer.MAX_VALUE - Instance.WEIGHT_MAX;
+
+    private final Zone zone;
+    private final long seconds;
+    private final Host self;
+    private final Supplier<RecordData> authority;
+    private final RegistryService registry;
+    private final SemanticService meaning;
+    private final Supplier<Optional<NamesByCase>> names;
+    private final RandomGenerator random;
+    private final Executor own;
+
+    /**
+     * Puts them together.
+     *
+     * @param seconds how long answers may be remembered
+     * @param self the host that others reach this node at
+     * @param names absent while they are not known yet
+     * @param own the thread that they are confined to
+     */
+    Resolver(
+            Zone zone,
+            long seconds,
+            Host self,
+            Supplier<RecordData> authority,
+            RegistryService registry,
+            SemanticService meaning,
+            Supplier<Optional<NamesByCase>> names,
+            RandomGenerator random,
+            Executor own) {
+        this.zone = zone;
+        this.seconds = seconds;
+        this.self = self;
+        this.authority = authority;
+        this.registry = registry;
+        this.meaning = meaning;
+        this.names = names;
+        this.random = random;
+        this.own = own;
+    }
+
+    /** @param bytesMax room for the answer: no more instances are drawn than could fit */
+    CompletionStage<Resolution> to(Question question, int bytesMax) {
+        DnsRecordType type = question.type();
+        Target target = zone.locate(question.domainName());
+        if (target instanceof Target.Instances instances) {
+            return instances(instances, type, bytesMax / RECORD_BYTES_MIN + 1);
+        }
+        return CompletableFuture.completedFuture(fixed(target, type));
+    }
+
+    private Resolution fixed(Target target, DnsRecordType type) {
+        if (target instanceof Target.Foreign) {
+            return Resolution.REFUSED;
+        }
+        if (target instanceof Target.Nowhere) {
+            return Resolution.NO_SUCH_NAME;
+        }
+        if (target instanceof Target.Address named) {
+            return ofAddress(Optional.of(named.address()), type);
+        }
+        if (target instanceof Target.NameServer) {
+            return ofAddress(self.address(), type);
+        }
+        return target instanceof Target.Apex ? apex(type) : Resolution.NOTHING;
+    }
+
+    private Resolution apex(DnsRecordType type) {
+        if (type.equals(DnsRecordType.SOA)) {
+            return found(List.of(authority.get()));
+        }
+        if (type.equals(DnsRecordType.NS)) {
+            return found(List.of(RecordData.nameServer(zone.nameServer(self), self.address())));
+        }
+        return type.equals(DnsRecordType.ANY) ? found(List.of(RecordData.nothingInParticular())) : Resolution.NOTHING;
+    }
+
+    private Resolution ofAddress(Optional<InetAddress> address, DnsRecordType type) {
+        if (type.equals(DnsRecordType.ANY)) {
+            return found(List.of(RecordData.nothingInParticular()));
+        }
+        return address.filter(known -> RecordData.typeOf(known).equals(type))
+                .map(known -> found(List.of(RecordData.address(known))))
+                .orElse(Resolution.NOTHING);
+    }
+
+    private Resolution found(List<RecordData> contents) {
+        return new Resolution(DnsResponseCode.NOERROR, contents, seconds);
+    }
+
+    // ------------------------------------------------------------ instances
+
+    private CompletionStage<Resolution> instances(Target.Instances target, DnsRecordType type, int most) {
+        CompletionStage<Collection<Instance>> there;
+        try {
+            there = target.source() instanceof Target.Service service
+                    ? ofService(service)
+                    : ofConcept((Target.Concept) target.source());
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
+        }
+        BiFunction<Collection<Instance>, Throwable, Resolution> what =
+                (found, error) -> error == null ? told(found, target, type, most) : failed(error, target);
+        // What the node knows by itself is there at once, and waits for nobody.
+        return there.toCompletableFuture().isDone() ? there.handle(what) : there.handleAsync(what, own);
+    }
+
+    private CompletionStage<Collection<Instance>> ofService(Target.Service service) {
+        if (!NamesByCase.isName(service.asked())) {
+            throw new InvalidServiceName("no name that DNS can spell", service.asked());
+        }
+        List<String> spellings = spellings(service);
+        // What is no tag is refused here: any later refusal says nothing on whether the name is there.
+        spellings.forEach(Tag::parse);
+        return registry.tagDiscover(spellings, CallContext.NONE).thenApply(Resolver::distinct);
+    }
+
+    /** Under what to look; a name that came up just now may not be known yet. */
+    private List<String> spellings(Target.Service service) {
+        List<String> known =
+                names.get().map(there -> there.spellings(service.folded())).orElse(List.of());
+        return known.isEmpty() ? List.copyOf(new LinkedHashSet<>(List.of(service.asked(), service.folded()))) : known;
+    }
+
+    private static Collection<Instance> distinct(PeersByTag found) {
+        Map<Object, Instance> instances = new LinkedHashMap<>();
+        found.peers().values().forEach(peers -> addAll(peers, instances));
+        return instances.values();
+    }
+
+    private CompletionStage<Collection<Instance>> ofConcept(Target.Concept concept) {
+        return meaning.semanticDiscover(concept.query(), Optional.empty(), CallContext.NONE)
+                .thenApply(Resolver::distinct);
+    }
+
+    private static Collection<Instance> distinct(SemanticDiscoverResult found) {
+        Map<Object, Instance> instances = new LinkedHashMap<>();
+        found.found().forEach(match -> addAll(match.peers(), instances));
+        if (instances.isEmpty() && found.degraded()) {
+            throw new NotReady("nothing was found, and not all nodes could be asked", Optional.empty());
+        }
+        return instances.values();
+    }
+
+    private static void addAll(List<InstanceView> peers, Map<Object, Instance> instances) {
+        for (InstanceView peer : peers) {
+            instances.put(peer.instance().id(), peer.instance());
+        }
+    }
+
+    private Resolution failed(Throwable error, Target.Instances target) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        if (cause instanceof NoPeersAvailable) {
+            return none(target);
+        }
+        if (cause instanceof Unauthorized) {
+            return Resolution.REFUSED;
+        }
+        if (!(cause instanceof RegistryException)) {
+            log.error("a lookup failed", cause);
+        }
+        return Resolution.FAILED;
+    }
+
+    /** No instance may be called: then it matters whether the name is one at all. */
+    private Resolution none(Target.Instances target) {
+        if (!(target.source() instanceof Target.Service service)) {
+            return target.form() == Target.Form.NAMED_PORT ? Resolution.NO_SUCH_NAME : Resolution.NOTHING;
+        }
+        Optional<NamesByCase> known = names.get();
+        if (known.isEmpty()) {
+            return Resolution.FAILED;
+        }
+        boolean isThere = known.get().isThere(service.folded()) && target.form() != Target.Form.NAMED_PORT;
+        return isThere ? Resolution.NOTHING : Resolution.NO_SUCH_NAME;
+    }
+
+    private Resolution told(Collection<Instance> instances, Target.Instances target, DnsRecordType type, int most) {
+        if (instances.isEmpty()) {
+            return none(target);
+        }
+        if (target.form() == Target.Form.NAMED_PORT
+                && instances.stream().noneMatch(each -> port(each, target).isPresent())) {
+            return Resolution.NO_SUCH_NAME;
+        }
+        if (type.equals(DnsRecordType.ANY)) {
+            return target.form() == Target.Form.BETWEEN
+                    ? Resolution.NOTHING
+                    : found(List.of(RecordData.nothingInParticular()));
+        }
+        if (type.equals(DnsRecordType.SRV) && target.form() != Target.Form.BETWEEN) {
+            return found(services(instances, target, most));
+        }
+        return target.form() == Target.Form.PLAIN ? found(addresses(instances, type, most)) : Resolution.NOTHING;
+    }
+
+    private static OptionalInt port(Instance instance, Target.Instances target) {
+        if (target.form() != Target.Form.NAMED_PORT) {
+            return OptionalInt.of(instance.port());
+        }
+        return instance.namedPorts().entrySet().stream()
+                .filter(named -> DomainName.folded(named.getKey()).equals(target.port()))
+                .mapToInt(Map.Entry::getValue)
+                .min();
+    }
+
+    private record Service(Host host, int port, int weight) {}
+
+    private List<RecordData> services(Collection<Instance> instances, Target.Instances target, int most) {
+        Map<Service, Integer> weights = new LinkedHashMap<>();
+        Set<Service> places = new HashSet<>();
+        for (Instance instance : instances) {
+            OptionalInt port = port(instance, target);
+            // The same place twice would be the same record twice, or two that disagree.
+            if (port.isPresent() && places.add(new Service(instance.host(), port.getAsInt(), 0))) {
+                weights.put(new Service(instance.host(), port.getAsInt(), instance.weight()), instance.weight());
+            }
+        }
+        List<RecordData> contents = new ArrayList<>();
+        for (Service each : WeightedShuffle.of(weights, most, random)) {
+            contents.add(RecordData.service(each.weight(), each.port(), each.host(), zone));
+        }
+        return contents;
+    }
+
+    /** Whoever asks for addresses knows nothing of weights: those of weight 0 are for when there are no others. */
+    private List<RecordData> addresses(Collection<Instance> instances, DnsRecordType type, int most) {
+        Map<InetAddress, Integer> weights = new LinkedHashMap<>();
+        for (Instance instance : instances) {
+            instance.host()
+                    .address()
+                    .filter(address -> RecordData.typeOf(address).equals(type))
+                    .ifPresent(address -> weights.merge(address, instance.weight(), Resolver::sum));
+        }
+        if (weights.values().stream().anyMatch(weight -> weight > 0)) {
+            weights.values().removeIf(weight -> weight == 0);
+        }
+        return WeightedShuffle.of(weights, most, random).stream()
+                .map(RecordData::address)
+                .toList();
+    }
+
+    private static int sum(int weights, int weight) {
+        return Math.min(WEIGHTS_MAX, weights) + weight;
+    }
+}

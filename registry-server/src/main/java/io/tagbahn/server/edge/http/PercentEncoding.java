@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.http;
+
+import io.tagbahn.model.InvalidArgument;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Text as it stands in an address (RFC 3986, section 2.1).
+ *
+ * <p>Decoding is strict: bytes that are no UTF-8 are refused, since a text that stands for them would be another one.
+ */
+final class PercentEncoding {
+
+    private static final String UNRESERVED = "-._~";
+
+    private PercentEncoding() {}
+
+    /**
+     * The text that was meant.
+     *
+     * @param field where it stands, for the error
+     * @param plusIsBlank whether a plus sign stands for a blank, as it does in queries
+     * @throws InvalidArgument where the text is not well-formed
+     */
+    static String decoded(String field, String text, boolean plusIsBlank) {
+        if (text.indexOf('%') < 0 && (!plusIsBlank || text.indexOf('+') < 0) && isAscii(text)) {
+            return text;
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '%') {
+                int high = i + 2 < text.length() ? hexDigit(text.charAt(i + 1)) : -1;
+                int low = i + 2 < text.length() ? hexDigit(text.charAt(i + 2)) : -1;
+                if (high < 0 || low < 0) {
+                    throw new InvalidArgument(field, "holds a percent sign without two hexadecimal digits");
+                }
+                bytes.write(high << 4 | low);
+                i += 2;
+            } else if (c == '+' && plusIsBlank) {
+                bytes.write(' ');
+            } else {
+                // The codec reads one byte a character.
+                bytes.write(c);
+            }
+        }
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes.toByteArray()))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new InvalidArgument(field, "is no UTF-8");
+        }
+    }
+
+    /** The text as it may stand between two slashes. */
+    static String encoded(String text) {
+        StringBuilder encoded = new StringBuilder(text.length() + 16);
+        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
+            char c = (char) (b & 0xFF);
+            boolean plain = (c >= 'a' && c <= 'z')
+                    || (c >= 'A' && c <= 'Z')
+                    || (c >= '0' && c <= '9')
+                    || UNRESERVED.indexOf(c) >= 0;
+            if (plain) {
+                encoded.append(c);
+            } else {
+                encoded.append('%')
+                        .append(Character.toUpperCase(Character.forDigit(c >> 4, 16)))
+                        .append(Character.toUpperCase(Character.forDigit(c & 15, 16)));
+            }
+        }
+        return encoded.toString();
+    }
+
+    /** Of ASCII alone: other scripts have digits as well. */
+    private static int hexDigit(char c) {
+        return c < 0x80 ? Character.digit(c, 16) : -1;
+    }
+
+    private static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.http;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.edge.WebRequest;
+import io.tagbahn.server.edge.WebResource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** All that the HTTP port serves, by path and method. Immutable. */
+final class Router {
+
+    private static final String ANY = "*";
+
+    private final List<Route> all;
+    private final UnaryOperator<Route> served;
+    private final Map<Integer, List<Entry>> byLength = new LinkedHashMap<>();
+    private final Map<String, WebResource> mounted = new LinkedHashMap<>();
+
+    private record Entry(List<String> segments, Route route) {}
+
+    /** Where a request leads. */
+    sealed interface Found {
+
+        /** @param names what stands where the route has names */
+        record At(Route route, List<String> names) implements Found {}
+
+        /** @param allowed methods that the path has instead, in alphabetical order */
+        record NoSuchMethod(Set<String> allowed) implements Found {}
+
+        record NoSuchPath() implements Found {}
+    }
+
+    /**
+     * @param served makes of each route, and of each request to a resource, what is served in its place
+     * @throws IllegalArgumentException where two have the same path
+     */
+    Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
+        this.served = served;
+        all = routes.stream().map(served).toList();
+        Set<String> seen = new HashSet<>();
+        for (Route route : all) {
+            if (!seen.add(route.method() + " " + route.template())) {
+                throw new IllegalArgumentException("two routes for " + route.method() + " " + route.template());
+            }
+            List<String> segments = route.segments();
+            byLength.computeIfAbsent(segments.size(), first -> new ArrayList<>())
+                    .add(new Entry(segments, route));
+        }
+        for (WebResource resource : resources) {
+            if (mounted.put(resource.path(), resource) != null) {
+                throw new IllegalArgumentException("two resources at " + resource.path());
+            }
+        }
+    }
+
+    List<Route> all() {
+        return all;
+    }
+
+    /** HEAD leads where GET does. */
+    Found find(String method, RequestTarget target) {
+        String asked = method.equals("HEAD") ? "GET" : method;
+        Optional<WebResource> resource = resourceAt(target.path());
+        if (resource.isPresent()) {
+            return new Found.At(served.apply(mounted(resource.get(), asked)), List.of());
+        }
+        Set<String> allowed = new TreeSet<>();
+        Found found = null;
+        for (Entry entry : byLength.getOrDefault(target.segments().size(), List.of())) {
+            Optional<List<String>> names = names(entry.segments(), target.segments());
+            if (names.isPresent()) {
+                if (entry.route().method().equals(asked) && found == null) {
+                    found = new Found.At(entry.route(), names.get());
+                }
+                allowed.add(entry.route().method());
+                if (entry.route().method().equals("GET")) {
+                    allowed.add("HEAD");
+                }
+            }
+        }
+        if (found != null) {
+            return found;
+        }
+        return allowed.isEmpty() ? new Found.NoSuchPath() : new Found.NoSuchMethod(allowed);
+    }
+
+    private Optional<WebResource> resourceAt(String path) {
+        for (Map.Entry<String, WebResource> each : mounted.entrySet()) {
+            if (path.equals(each.getKey()) || path.startsWith(each.getKey() + "/")) {
+                return Optional.of(each.getValue());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Route mounted(WebResource resource, String method) {
+        return new Route(
+                method,
+                resource.path(),
+                Set.of(ANY),
+                resource.mayBeRefused() ? Operation.LISTING : Operation.ALWAYS,
+                call -> resource.answer(call.request()).thenApply(response -> HttpReply.of(() -> response)));
+    }
+
+    /** What stands where the template has names; absent where the path is another one. */
+    private static Optional<List<String>> names(List<String> template, List<String> path) {
+        List<String> names = new ArrayList<>(1);
+        for (int i = 0; i < template.size(); i++) {
+            String expected = template.get(i);
+            if (expected.startsWith("{")) {
+                if (path.get(i).isEmpty()) {
+                    return Optional.empty();
+                }
+                names.add(path.get(i));
+            } else if (!expected.equals(path.get(i))) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(names);
+    }
+
+    /** @throws InvalidArgument where the request has parameters that its route does not know */
+    static void check(Route route, WebRequest request) {
+        for (String parameter : request.parameters().keySet()) {
+            if (!route.knows(parameter)) {
+                throw new InvalidArgument(
+                        parameter,
+                        route.parameters().isEmpty()
+                                ? "no such parameter; there are none here"
+                                : "no such parameter; there are "
+                                        + String.join(", ", new TreeSet<>(route.parameters())));
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Signal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Answers of the front door, waited for by a thread of this edge's own. */
+final class BlockingCalls {
+
+    private BlockingCalls() {}
+
+    /** @throws RegistryException as the stage fails, or {@link Overloaded} where it takes too long */
+    static <T> T within(CompletionStage<T> stage, Duration time) {
+        try {
+            return stage.toCompletableFuture().get(Math.max(0, time.toNanos()), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotReady("the node is stopping: ask another", Optional.empty());
+        } catch (TimeoutException e) {
+            throw new Overloaded(
+                    "the registry was not read in time: ask again",
+                    Signal.RETRY_AFTER,
+                    Optional.of(Duration.ofSeconds(1)));
+        } catch (ExecutionException e) {
+            Throwable cause =
+                    e.getCause() instanceof java.util.concurrent.CompletionException inner && inner.getCause() != null
+                            ? inner.getCause()
+                            : e.getCause();
+            if (cause instanceof RegistryException known) {
+                throw known;
+            }
+            throw new RegistryFault("a question of SPARQL failed", cause == null ? e : cause);
+        }
+    }
+}

@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Literal;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.Member;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Term;
+import io.tagbahn.server.service.RegistrationView;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.jena.datatypes.TypeMapper;
+import org.apache.jena.datatypes.xsd.XSDDatatype;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+
+/** A thing of which something is told; its triples are made when they are asked for. */
+sealed interface DescribedResource {
+
+    /** The subject of its triples. */
+    Node node();
+
+    /** Tells all that there is to tell. */
+    void tell(Sink sink);
+
+    /** Whether it may have a property at all. */
+    boolean has(Node predicate);
+
+    /** Takes in what is told, a predicate and an object of it at a time. */
+    interface Sink {
+        void take(Node subject, Node predicate, Node object);
+    }
+
+    /** An instance with its ports and metadata, which are things of their own below it. */
+    record OfInstance(Node node, RegistrationView registered, Instant readAt) implements DescribedResource {
+
+        private static final Set<Node> PREDICATES = Set.of(
+                RegistryVocabulary.A,
+                RegistryVocabulary.ID,
+                RegistryVocabulary.SERVICE,
+                RegistryVocabulary.SERVICE_NAME,
+                RegistryVocabulary.HOST,
+                RegistryVocabulary.PORT,
+                RegistryVocabulary.NAMED_PORT,
+                RegistryVocabulary.METADATA,
+                RegistryVocabulary.KEY,
+                RegistryVocabulary.VALUE,
+                RegistryVocabulary.NAME,
+                RegistryVocabulary.NODE,
+                RegistryVocabulary.ZONE,
+                RegistryVocabulary.REGION,
+                RegistryVocabulary.WEIGHT,
+                RegistryVocabulary.STATUS,
+                RegistryVocabulary.OWN_STATUS,
+                RegistryVocabulary.OPERATOR_STATUS,
+                RegistryVocabulary.OPERATOR_REASON,
+                RegistryVocabulary.HEALTH_REASON,
+                RegistryVocabulary.GENERATION,
+                RegistryVocabulary.LEASE_SECONDS,
+                RegistryVocabulary.LEASE_ENDS,
+                RegistryVocabulary.TAG);
+
+        @Override
+        public boolean has(Node predicate) {
+            return PREDICATES.contains(predicate);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            Instance instance = registered.instance();
+            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.INSTANCE_CLASS);
+            sink.take(
+                    node,
+                    RegistryVocabulary.ID,
+                    RegistryVocabulary.text(instance.id().value()));
+            sink.take(
+                    node,
+                    RegistryVocabulary.SERVICE,
+                    RegistryVocabulary.service(instance.serviceName().value()));
+            sink.take(
+                    node,
+                    RegistryVocabulary.SERVICE_NAME,
+                    RegistryVocabulary.text(instance.serviceName().value()));
+            sink.take(
+                    node,
+                    RegistryVocabulary.HOST,
+                    RegistryVocabulary.text(instance.host().toString()));
+            sink.take(node, RegistryVocabulary.PORT, RegistryVocabulary.integer(instance.port()));
+            tellPlace(node, instance.locality(), sink);
+            sink.take(node, RegistryVocabulary.WEIGHT, RegistryVocabulary.integer(instance.weight()));
+            sink.take(node, RegistryVocabulary.STATUS, RegistryVocabulary.of(registered.status()));
+            sink.take(node, RegistryVocabulary.OWN_STATUS, RegistryVocabulary.of(instance.status()));
+            registered
+                    .operatorStatus()
+                    .ifPresent(status ->
+                            sink.take(node, RegistryVocabulary.OPERATOR_STATUS, RegistryVocabulary.of(status)));
+            registered
+                    .operatorReason()
+                    .ifPresent(reason ->
+                            sink.take(node, RegistryVocabulary.OPERATOR_REASON, RegistryVocabulary.text(reason)));
+            registered
+                    .failing()
+                    .ifPresent(reason ->
+                            sink.take(node, RegistryVocabulary.HEALTH_REASON, RegistryVocabulary.text(reason)));
+            sink.take(node, RegistryVocabulary.GENERATION, RegistryVocabulary.integer(registered.generation()));
+            sink.take(node, RegistryVocabulary.LEASE_SECONDS, seconds(registered.lease()));
+            sink.take(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registered.left())));
+            for (String tag : registered.tags()) {
+                sink.take(node, RegistryVocabulary.TAG, RegistryVocabulary.tag(tag));
+            }
+            tellParts(instance, sink);
+        }
+
+        private void tellParts(Instance instance, Sink sink) {
+            new TreeMap<>(instance.namedPorts()).forEach((name, port) -> {
+                Node part = RegistryVocabulary.iri(node.getURI() + "#port-" + RegistryVocabulary.encoded(name));
+                sink.take(node, RegistryVocabulary.NAMED_PORT, part);
+                sink.take(part, RegistryVocabulary.A, RegistryVocabulary.NAMED_PORT_CLASS);
+                sink.take(part, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
+                sink.take(part, RegistryVocabulary.PORT, RegistryVocabulary.integer(port));
+            });
+            new TreeMap<>(instance.metadata()).forEach((key, value) -> {
+                Node part = RegistryVocabulary.iri(node.getURI() + "#metadata-" + RegistryVocabulary.encoded(key));
+                sink.take(node, RegistryVocabulary.METADATA, part);
+                sink.take(part, RegistryVocabulary.A, RegistryVocabulary.METADATUM);
+                sink.take(part, RegistryVocabulary.KEY, RegistryVocabulary.text(key));
+                sink.take(part, RegistryVocabulary.VALUE, RegistryVocabulary.text(value));
+            });
+        }
+    }
+
+    /** What instances of one name have in common. */
+    record OfService(Node node, String name) implements DescribedResource {
+
+        @Override
+        public boolean has(Node predicate) {
+            return predicate.equals(RegistryVocabulary.A) || predicate.equals(RegistryVocabulary.NAME);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.SERVICE_CLASS);
+            sink.take(node, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
+        }
+    }
+
+    /** A tag, taken apart. */
+    record OfTag(Node node, String spelling) implements DescribedResource {
+
+        private static final Set<Node> PREDICATES = Set.of(
+                RegistryVocabulary.A,
+                RegistryVocabulary.SPELLING,
+                RegistryVocabulary.CONCEPT,
+                RegistryVocabulary.SUBJECT,
+                RegistryVocabulary.PREDICATE,
+                RegistryVocabulary.OBJECT);
+
+        @Override
+        public boolean has(Node predicate) {
+            return PREDICATES.contains(predicate);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.TAG_CLASS);
+            sink.take(node, RegistryVocabulary.SPELLING, RegistryVocabulary.text(spelling));
+            Tag tag = Tag.parse(spelling);
+            if (tag instanceof Iri iri) {
+                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.CONCEPT_TAG);
+                sink.take(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(iri.value()));
+            } else if (tag instanceof Statement statement) {
+                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.STATEMENT_TAG);
+                sink.take(
+                        node,
+                        RegistryVocabulary.SUBJECT,
+                        RegistryVocabulary.iri(statement.subject().value()));
+                sink.take(
+                        node,
+                        RegistryVocabulary.PREDICATE,
+                        RegistryVocabulary.iri(statement.predicate().value()));
+                sink.take(node, RegistryVocabulary.OBJECT, node(statement.object()));
+                if (statement.predicate().equals(Statement.RDF_TYPE) && statement.object() instanceof Iri concept) {
+                    sink.take(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(concept.value()));
+                }
+            } else if (tag instanceof ServiceName) {
+                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.NAME_TAG);
+            }
+        }
+
+        private static Node node(Term term) {
+            if (term instanceof Iri iri) {
+                return RegistryVocabulary.iri(iri.value());
+            }
+            if (term instanceof Literal literal) {
+                return literal.language().isPresent()
+                        ? NodeFactory.createLiteralLang(
+                                literal.lexical(), literal.language().get())
+                        : NodeFactory.createLiteralDT(
+                                literal.lexical(),
+                                TypeMapper.getInstance()
+                                        .getSafeTypeByName(literal.datatype().value()));
+            }
+            throw new IllegalArgumentException("no such term: " + term);
+        }
+    }
+
+    /** A node of the cluster. */
+    record OfMember(Node node, Member member) implements DescribedResource {
+
+        private static final Set<Node> PREDICATES = Set.of(
+                RegistryVocabulary.A,
+                RegistryVocabulary.ID,
+                RegistryVocabulary.HOST,
+                RegistryVocabulary.PORT,
+                RegistryVocabulary.STATE,
+                RegistryVocabulary.SHARE,
+                RegistryVocabulary.NODE,
+                RegistryVocabulary.ZONE,
+                RegistryVocabulary.REGION);
+
+        @Override
+        public boolean has(Node predicate) {
+            return PREDICATES.contains(predicate);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.MEMBER_CLASS);
+            sink.take(node, RegistryVocabulary.ID, RegistryVocabulary.text(member.id()));
+            sink.take(
+                    node,
+                    RegistryVocabulary.HOST,
+                    RegistryVocabulary.text(member.address().host().toString()));
+            sink.take(
+                    node,
+                    RegistryVocabulary.PORT,
+                    RegistryVocabulary.integer(member.address().port()));
+            sink.take(node, RegistryVocabulary.STATE, RegistryVocabulary.of(member.state()));
+            member.ringShare()
+                    .ifPresent(share -> sink.take(
+                            node,
+                            RegistryVocabulary.SHARE,
+                            RegistryVocabulary.typed(Double.toString(share), XSDDatatype.XSDdouble)));
+            tellPlace(node, member.locality(), sink);
+        }
+    }
+
+    /** A document that the registry holds. */
+    record OfOntology(Node node, OntologyInfo info) implements DescribedResource {
+
+        private static final Set<Node> PREDICATES = Set.of(
+                RegistryVocabulary.A,
+                RegistryVocabulary.TRIPLES,
+                RegistryVocabulary.CONTENT_HASH,
+                RegistryVocabulary.VERSION);
+
+        @Override
+        public boolean has(Node predicate) {
+            return PREDICATES.contains(predicate);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.ONTOLOGY_CLASS);
+            sink.take(node, RegistryVocabulary.TRIPLES, RegistryVocabulary.integer(info.triples()));
+            sink.take(node, RegistryVocabulary.CONTENT_HASH, RegistryVocabulary.text(info.contentHash()));
+            sink.take(node, RegistryVocabulary.VERSION, RegistryVocabulary.integer(info.version()));
+        }
+    }
+
+    /** The registry as it was read. */
+    record OfRegistry(Instant readAt, boolean degraded, String ontologyVersion) implements DescribedResource {
+
+        private static final Set<Node> PREDICATES = Set.of(
+                RegistryVocabulary.A,
+                RegistryVocabulary.READ_AT,
+                RegistryVocabulary.DEGRADED,
+                RegistryVocabulary.ONTOLOGY_VERSION);
+
+        @Override
+        public Node node() {
+            return RegistryVocabulary.REGISTRY;
+        }
+
+        @Override
+        public boolean has(Node predicate) {
+            return PREDICATES.contains(predicate);
+        }
+
+        @Override
+        public void tell(Sink sink) {
+            sink.take(node(), RegistryVocabulary.A, RegistryVocabulary.REGISTRY_CLASS);
+            sink.take(node(), RegistryVocabulary.READ_AT, time(readAt));
+            sink.take(
+                    node(),
+                    RegistryVocabulary.DEGRADED,
+                    RegistryVocabulary.typed(Boolean.toString(degraded), XSDDatatype.XSDboolean));
+            sink.take(node(), RegistryVocabulary.ONTOLOGY_VERSION, RegistryVocabulary.text(ontologyVersion));
+        }
+    }
+
+    private static void tellPlace(Node node, Locality place, Sink sink) {
+        place.node().ifPresent(name -> sink.take(node, RegistryVocabulary.NODE, RegistryVocabulary.text(name)));
+        place.zone().ifPresent(name -> sink.take(node, RegistryVocabulary.ZONE, RegistryVocabulary.text(name)));
+        place.region().ifPresent(name -> sink.take(node, RegistryVocabulary.REGION, RegistryVocabulary.text(name)));
+    }
+
+    private static Node time(Instant time) {
+        return RegistryVocabulary.typed(time.toString(), XSDDatatype.XSDdateTime);
+    }
+
+    private static Node seconds(Duration duration) {
+        return RegistryVocabulary.typed(
+                BigDecimal.valueOf(duration.toMillis(), 3).toPlainString(), XSDDatatype.XSDdecimal);
+    }
+}

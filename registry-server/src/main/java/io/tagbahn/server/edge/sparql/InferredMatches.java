@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.service.SemanticService;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.jena.graph.Node;
+
+/** What tags mean, as the registry infers it: asked of the front door where a query uses it, once for each pattern. */
+final class InferredMatches {
+
+    /** The properties that are answered by inference. */
+    static final Set<Node> PREDICATES =
+            Set.of(RegistryVocabulary.SATISFIES, RegistryVocabulary.COVERS, RegistryVocabulary.RELATES_TO);
+
+    /** Patterns of one query. */
+    private static final int PATTERNS_MAX = 100;
+
+    private final SemanticService meaning;
+    private final CallContext context;
+    private final Map<Node, Map<Node, List<Node>>> known = new HashMap<>();
+    private int patterns;
+
+    InferredMatches(SemanticService meaning, CallContext context) {
+        this.meaning = meaning;
+        this.context = context;
+    }
+
+    /** The tags that answer a pattern. */
+    List<Node> tags(Node predicate, Node pattern, Budget budget) {
+        if (pattern == null || !pattern.isLiteral()) {
+            throw budget.fail(new InvalidArgument(
+                    "query",
+                    "the object of <" + predicate.getURI()
+                            + "> has to be given, as a text: a concept, or a statement in N-Triples terms"));
+        }
+        Map<Node, List<Node>> ofMode = known.computeIfAbsent(predicate, mode -> new HashMap<>());
+        List<Node> tags = ofMode.get(pattern);
+        if (tags == null) {
+            if (++patterns > PATTERNS_MAX) {
+                throw budget.fail(new InvalidArgument(
+                        "query", "asks for the meaning of more than " + PATTERNS_MAX + " different patterns"));
+            }
+            tags = ask(mode(predicate), pattern.getLiteralLexicalForm(), budget);
+            ofMode.put(pattern, tags);
+        }
+        return tags;
+    }
+
+    private static MatchMode mode(Node predicate) {
+        if (predicate.equals(RegistryVocabulary.COVERS)) {
+            return MatchMode.COVER;
+        }
+        return predicate.equals(RegistryVocabulary.RELATES_TO) ? MatchMode.ANY : MatchMode.SPECIALISE;
+    }
+
+    private List<Node> ask(MatchMode mode, String pattern, Budget budget) {
+        try {
+            MatchQuery query =
+                    MatchQuery.of(TagPattern.parse(pattern)).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
+            Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
+            return BlockingCalls.within(
+                            meaning.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left)
+                    .found()
+                    .stream()
+                    .map(found -> RegistryVocabulary.tag(found.match().tag()))
+                    .toList();
+        } catch (NoPeersAvailable e) {
+            return List.of();
+        } catch (InvalidArgument e) {
+            throw budget.fail(new InvalidArgument("query", "'" + pattern + "': " + e.getMessage()));
+        } catch (RegistryException e) {
+            throw budget.fail(e);
+        }
+    }
+}

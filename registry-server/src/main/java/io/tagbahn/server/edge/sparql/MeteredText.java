@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+/** A text at which every look counts, so that a regular expression that goes astray comes to an end. */
+final class MeteredText implements CharSequence {
+
+    private final String text;
+    private final Budget budget;
+
+    MeteredText(String text, Budget budget) {
+        this.text = text;
+        this.budget = budget;
+    }
+
+    @Override
+    public int length() {
+        budget.step(); // see Checkpoints
+        return text.length();
+    }
+
+    @Override
+    public char charAt(int index) {
+        budget.step();
+        return text.charAt(index);
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+        return text.substring(start, end);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

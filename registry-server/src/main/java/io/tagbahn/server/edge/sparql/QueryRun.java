@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.server.edge.WebResponse;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.query.ARQ;
+import org.apache.jena.query.Query;
+import org.apache.jena.query.QueryFactory;
+import org.apache.jena.riot.RDFWriter;
+import org.apache.jena.sparql.ARQConstants;
+import org.apache.jena.sparql.algebra.optimize.Optimize;
+import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
+import org.apache.jena.sparql.core.DatasetGraph;
+import org.apache.jena.sparql.core.DatasetGraphMapLink;
+import org.apache.jena.sparql.core.DynamicDatasets;
+import org.apache.jena.sparql.core.Quad;
+import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.main.QC;
+import org.apache.jena.sparql.exec.QueryExec;
+import org.apache.jena.sparql.exec.QueryExecBuilder;
+import org.apache.jena.sparql.exec.RowSet;
+import org.apache.jena.sparql.exec.RowSetStream;
+import org.apache.jena.sparql.function.FunctionRegistry;
+import org.apache.jena.sparql.graph.GraphFactory;
+import org.apache.jena.sparql.pfunction.PropertyFunctionRegistry;
+import org.apache.jena.sparql.resultset.ResultsWriter;
+import org.apache.jena.sparql.util.Context;
+
+/** One query and what it is asked of, on the thread that answers it. */
+final class QueryRun {
+
+    private final SparqlRequest request;
+    private final Query query;
+    private final ResultFormat form;
+    private final RegistrySnapshot copy;
+    private final DatasetGraph dataset;
+    private final SparqlTerms terms;
+    private final Budget budget;
+
+    /**
+     * @param copy what the default graph tells
+     * @param meant what the registry infers
+     */
+    QueryRun(
+            SparqlRequest request,
+            Query query,
+            ResultFormat form,
+            RegistrySnapshot copy,
+            InferredMatches meant,
+            OntologyGraphs ontologies,
+            CallContext context,
+            SparqlTerms terms,
+            Budget budget) {
+        this.request = request;
+        this.query = query;
+        this.form = form;
+        this.copy = copy;
+        this.terms = terms;
+        this.budget = budget;
+        DatasetGraph all = new DatasetGraphMapLink(new RegistryGraph(copy, meant, budget));
+        for (OntologyInfo info : copy.ontologies()) {
+            all.addGraph(RegistryVocabulary.iri(info.iri().value()), ontologies.graph(info, context, budget));
+        }
+        this.dataset = chosen(all);
+    }
+
+    /** The graphs that the request names, or else the query; all where neither does. */
+    private DatasetGraph chosen(DatasetGraph all) {
+        boolean byRequest =
+                !request.defaultGraphs().isEmpty() || !request.namedGraphs().isEmpty();
+        Set<Node> defaults = known(byRequest ? request.defaultGraphs() : query.getGraphURIs());
+        Set<Node> named = known(byRequest ? request.namedGraphs() : query.getNamedGraphURIs());
+        query.getGraphURIs().clear();
+        query.getNamedGraphURIs().clear();
+        return defaults.isEmpty() && named.isEmpty()
+                ? all
+                : DynamicDatasets.dynamicDataset(defaults, named, all, false);
+    }
+
+    private Set<Node> known(List<String> graphs) {
+        Set<String> names = new HashSet<>();
+        copy.ontologies().forEach(info -> names.add(info.iri().value()));
+        names.add(Quad.defaultGraphIRI.getURI());
+        names.add(Quad.unionGraph.getURI());
+        Set<Node> known = new LinkedHashSet<>();
+        for (String graph : graphs) {
+            if (!names.contains(graph)) {
+                throw new InvalidArgument(
+                        "query",
+                        "asks for the graph <" + graph + ">, which is no ontology of the registry; nothing is fetched");
+            }
+            known.add(RegistryVocabulary.iri(graph));
+        }
+        return known;
+    }
+
+    WebResponse answer(Map<String, String> headers) {
+        BoundedBytes out = new BoundedBytes(budget, terms.answerBytes());
+        if (query.isAskType()) {
+            try (QueryExec execution = execution(query)) {
+                ResultsWriter.create().lang(form.table()).write(out, execution.ask());
+            }
+        } else if (query.isSelectType()) {
+            try (QueryExec execution = execution(query)) {
+                ResultsWriter.create().lang(form.table()).write(out, limited(execution.select()));
+            }
+        } else {
+            Graph graph = query.isConstructType() ? constructed() : described();
+            graph.getPrefixMapping().setNsPrefixes(query.getPrefixMapping());
+            RDFWriter.source(graph).format(form.graph()).output(out);
+        }
+        return new WebResponse(200, form.contentType(), out.buffer(), headers);
+    }
+
+    private QueryExec execution(Query executed) {
+        QueryExecBuilder builder = QueryExec.dataset(dataset).query(executed).context(context());
+        return builder.build();
+    }
+
+    /** Closed to everything that could reach out of the query, and counted. */
+    private Context context() {
+        Context context = ARQ.getContext().copy();
+        context.set(ARQ.httpServiceAllowed, false);
+        context.set(ARQ.propertyFunctions, false);
+        FunctionRegistry.set(context, new Casts());
+        PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
+        QC.setFactory(context, execution -> new BoundedExecutor(execution, budget));
+        BoundedFunctions functions = new BoundedFunctions(budget);
+        MeteredValues values = new MeteredValues(budget);
+        RewriteFactory optimizer = where -> operation ->
+                values.metered(Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation)));
+        context.set(ARQConstants.sysOptimizerFactory, optimizer);
+        return context;
+    }
+
+    private RowSet limited(RowSet rows) {
+        List<Var> variables = rows.getResultVars();
+        Iterator<Binding> counted = new Limited<>(rows);
+        return RowSetStream.create(variables, counted);
+    }
+
+    private Graph constructed() {
+        Graph graph = GraphFactory.createDefaultGraph();
+        try (QueryExec execution = execution(query)) {
+            Iterator<Triple> triples = new Limited<>(execution.constructTriples());
+            while (triples.hasNext()) {
+                graph.add(triples.next());
+            }
+        }
+        return graph;
+    }
+
+    /** What the default graph says of the things that the query names or finds. */
+    private Graph described() {
+        Set<Node> things = new LinkedHashSet<>(query.getResultURIs());
+        if (query.getQueryPattern() != null) {
+            Query select = QueryFactory.create(query);
+            select.setQuerySelectType();
+            try (QueryExec execution = execution(select)) {
+                RowSet rows = execution.select();
+                List<Var> variables = rows.getResultVars();
+                while (rows.hasNext()) {
+                    Binding row = rows.next();
+                    for (Var variable : variables) {
+                        Node thing = row.get(variable);
+                        if (thing != null && things.add(thing)) {
+                            budget.hold();
+                        }
+                    }
+                }
+            }
+        }
+        Graph graph = GraphFactory.createDefaultGraph();
+        int[] count = new int[1];
+        for (Node thing : things) {
+            Iterator<Triple> said = thing.isLiteral()
+                    ? List.<Triple>of().iterator()
+                    : dataset.getDefaultGraph().find(thing, Node.ANY, Node.ANY);
+            while (said.hasNext()) {
+                budget.step();
+                checkRows(++count[0]);
+                graph.add(said.next());
+            }
+        }
+        return graph;
+    }
+
+    private void checkRows(int count) {
+        if (count > terms.rows()) {
+            throw budget.fail(new InvalidArgument(
+                    "query",
+                    "the answer would have more than " + terms.rows()
+                            + " rows: ask for less, or in parts with LIMIT and OFFSET"));
+        }
+    }
+
+    /** As many as an answer may have. */
+    private final class Limited<T> implements Iterator<T> {
+        private final Iterator<T> all;
+        private int count;
+
+        Limited(Iterator<T> all) {
+            this.all = all;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return all.hasNext();
+        }
+
+        @Override
+        public T next() {
+            checkRows(++count);
+            budget.step();
+            return all.next();
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.sparql;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.jena.riot.Lang;
+import org.apache.jena.riot.RDFFormat;
+import org.apache.jena.riot.resultset.ResultSetLang;
+
+/** A form in which an answer may go out: one of tables and truth values, or one of graphs. */
+enum ResultFormat {
+    JSON("application/sparql-results+json", false, List.of("application/json")),
+    XML("application/sparql-results+xml", false, List.of("application/xml", "text/xml")),
+    CSV("text/csv; charset=utf-8", false, List.of()),
+    TSV("text/tab-separated-values; charset=utf-8", false, List.of()),
+    TURTLE("text/turtle; charset=utf-8", true, List.of("application/x-turtle")),
+    N_TRIPLES("application/n-triples", true, List.of("text/plain")),
+    RDF_XML("application/rdf+xml", true, List.of("application/xml"));
+
+    private final String contentType;
+    private final boolean ofGraphs;
+
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<String> otherNames;
+
+    ResultFormat(String contentType, boolean ofGraphs, List<String> otherNames) {
+        this.contentType = contentType;
+        this.ofGraphs = ofGraphs;
+        this.otherNames = otherNames;
+    }
+
+    String contentType() {
+        return contentType;
+    }
+
+    Lang table() {
+        return switch (this) {
+            case JSON -> ResultSetLang.RS_JSON;
+            case XML -> ResultSetLang.RS_XML;
+            case CSV -> ResultSetLang.RS_CSV;
+            case TSV -> ResultSetLang.RS_TSV;
+            case TURTLE, N_TRIPLES, RDF_XML -> throw new IllegalStateException(this + " is a form of graphs");
+        };
+    }
+
+    RDFFormat graph() {
+        return switch (this) {
+            case TURTLE -> RDFFormat.TURTLE_BLOCKS;
+            case N_TRIPLES -> RDFFormat.NTRIPLES_UTF8;
+            case RDF_XML -> RDFFormat.RDFXML_PLAIN;
+            case JSON, XML, CSV, TSV -> throw new IllegalStateException(this + " is a form of tables");
+        };
+    }
+
+    /** The form that the caller likes best (RFC 9110, section 12.5.1), the first of equals; absent where it takes none. */
+    static Optional<ResultFormat> of(String accept, boolean graph) {
+        ResultFormat best = null;
+        double most = 0;
+        for (ResultFormat form : values()) {
+            double quality = form.ofGraphs == graph ? form.quality(accept) : 0;
+            if (quality > most) {
+                most = quality;
+                best = form;
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private double quality(String accept) {
+        double quality = 0;
+        int closest = 0;
+        for (String range : accept.split(",", -1)) {
+            String[] parts = range.split(";", -1);
+            int close = closeness(parts[0].strip().toLowerCase(Locale.ROOT));
+            if (close > closest) {
+                closest = close;
+                quality = quality(parts);
+            }
+        }
+        return quality;
+    }
+
+    private static double quality(String[] parts) {
+        for (int i = 1; i < parts.length; i++) {
+            String part = parts[i].strip();
+            if (part.startsWith("q=") || part.startsWith("Q=")) {
+                String number = part.substring(2).strip();
+                return number.matches("0(\\.\\d{0,3})?|1(\\.0{0,3})?") ? Double.parseDouble(number) : 0;
+            }
+        }
+        return 1;
+    }
+
+    /** How exactly a range means this form: 0 is not at all. */
+    private int closeness(String range) {
+        int end = contentType.indexOf(';');
+        String name = end < 0 ? contentType : contentType.substring(0, end);
+        if (range.equals(name)) {
+            return 4;
+        } else if (otherNames.contains(range)) {
+            return 3;
+        } else if (range.endsWith("/*") && name.startsWith(range.substring(0, range.length() - 1))) {
+            return 2;
+        }
+        return range.equals("*/*") || range.equals("*") ? 1 : 0;
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.thrift;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.rpc.AdmissionHook;
+import io.tagbahn.rpc.EncodedResponse;
+import io.tagbahn.rpc.LoopTimes;
+import io.tagbahn.rpc.RpcCall;
+import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.wire.WireContext;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The front door as calls over Thrift meet it: they are told in the words of their method that they are refused. */
+public final class ThriftAdmission implements AdmissionHook {
+
+    private final AdmissionController front;
+
+    public ThriftAdmission(AdmissionController front) {
+        this.front = front;
+    }
+
+    @Override
+    public Door door(LoopTimes times) {
+        return front.at(times).<Door>map(LoopGate::new).orElse(Door.OPEN);
+    }
+
+    /**
+     * The context of a call as it stands when the call is begun.
+     *
+     * @throws Overloaded as {@link AdmissionController#admitted}
+     */
+    CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return front.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
+    }
+
+    /** The same for calls of operators, of which it is written down where they came from. */
+    CallContext operating(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return admitted(wire, call).withFrom(AdmissionController.shown(call.peer()));
+    }
+
+    private record LoopGate(AdmissionController.LoopDoor loop) implements Door {
+
+        @Override
+        public Optional<EncodedResponse> refusal(String method, long waitedNanos, long nowNanos) {
+            Optional<OverloadResponses> refusals = OverloadResponses.of(method);
+            if (refusals.isEmpty()) {
+                return Optional.empty();
+            }
+            OverloadResponses of = refusals.get();
+            return loop.refusal(of.criticality(), waitedNanos, nowNanos)
+                    .flatMap(refused -> refused.elsewhere() ? of.elsewhere() : of.later(refused.waitMillis()));
+        }
+
+        @Override
+        public void waits(String method) {
+            OverloadResponses.of(method)
+                    .filter(OverloadResponses::isQuick)
+                    .ifPresent(of -> loop.waits(of.criticality()));
+        }
+
+        @Override
+        public void answered(String method, long tookNanos) {
+            OverloadResponses.of(method)
+                    .filter(OverloadResponses::isQuick)
+                    .ifPresent(of -> loop.answered(of.criticality(), tookNanos));
+        }
+    }
+}

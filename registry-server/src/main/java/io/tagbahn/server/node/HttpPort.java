@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.server.edge.CallMeters;
+import io.tagbahn.server.edge.WebResource;
+import io.tagbahn.server.edge.http.HttpLimits;
+import io.tagbahn.server.edge.http.HttpServer;
+import io.tagbahn.server.edge.http.HttpStats;
+import io.tagbahn.server.edge.http.RestApi;
+import io.tagbahn.server.trace.Tracing;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The HTTP port of a node, on loops of its own: what goes on there doesn't hold up calls over Thrift, nor they it. */
+final class HttpPort implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
+
+    private final EventLoops loops;
+    private final HttpServer server;
+    private final Duration drain;
+
+    private HttpPort(EventLoops loops, HttpServer server, Duration drain) {
+        this.loops = loops;
+        this.server = server;
+        this.drain = drain;
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @param connectionsMax as far as the process may open so many files
+     * @param resources of other parts of the node
+     * @return nothing where it is off; and where nobody has said where to listen and the usual port is taken
+     * @throws UncheckedIOException where the port that was asked for can't be had
+     */
+    static Optional<HttpPort> open(
+            NodeConfig config,
+            int connectionsMax,
+            Services services,
+            List<WebResource> resources,
+            AdmissionController door,
+            CallMeters meters,
+            Optional<? extends TlsProvider> tls,
+            Optional<Tracing> tracing,
+            Node.Sources sources) {
+        HttpConfig http = config.http();
+        if (http.listen().isEmpty()) {
+            return Optional.empty();
+        }
+        ListenAddress listen = http.listen().get();
+        RestApi api = RestApi.of(
+                services.registry(),
+                services.registrations(),
+                services.meaning(),
+                services.ontologies(),
+                services.watches(),
+                services.access(),
+                resources,
+                tracing);
+        HttpLimits limits = http.limits().withConnectionsMax(connectionsMax);
+        EventLoops loops =
+                EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());
+        try {
+            HttpServer server = HttpServer.start(
+                    loops,
+                    listen.socketAddress(),
+                    api,
+                    door,
+                    meters,
+                    limits,
+                    sources.clock(),
+                    tls.map(TlsProvider.class::cast));
+            log.info("HTTP is answered at {}", server.address());
+            return Optional.of(new HttpPort(loops, server, config.drain()));
+        } catch (UncheckedIOException e) {
+            loops.close();
+            if (http.asked()) {
+                throw e;
+            }
+            log.warn(
+                    "HTTP is not answered: {} can't be had, perhaps another node of this machine has it. Set"
+                            + " http.listen=HOST:PORT to another port, or http.listen=off",
+                    listen);
+            return Optional.empty();
+        }
+    }
+
+    InetSocketAddress address() {
+        return server.address();
+    }
+
+    HttpStats stats() {
+        return server.stats();
+    }
+
+    @Override
+    public void close() {
+        server.close(drain);
+        loops.close();
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.security.BadKeys;
+import io.tagbahn.server.security.ClusterKeys;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * What a node stands on before it answers anything.
+ *
+ * @param id of the node, the same whenever it starts in this directory
+ * @param keys that nodes prove by that they belong together; absent where they talk plainly
+ * @param access who may do what, and the certificate of its ports
+ */
+record NodeResources(
+        NodeConfig config,
+        Node.Sources sources,
+        DataDirectory directory,
+        String id,
+        Optional<ClusterKeys> keys,
+        NodeAccess access) {
+
+    /** @throws InvalidConfig where the settings don't fit this machine or the data directory */
+    static NodeResources open(NodeConfig config, Node.Sources sources, CloseStack opened) {
+        AccessMode mode = mode(config);
+        DataDirectory directory = opened.add(DataDirectory.open(config.dataDirectory()));
+        String id = directory.nodeId(config.id(), sources.random());
+        Optional<ClusterKeys> keys = keys(config, sources, id);
+        keys.ifPresent(opened::add);
+        NodeAccess access = opened.add(NodeAccess.open(mode, config, sources));
+        return new NodeResources(config, sources, directory, id, keys, access);
+    }
+
+    /** Tokens are needed at all ports where they are at one. */
+    private static AccessMode mode(NodeConfig config) {
+        AccessMode rpc = config.access().modeAt("node.listen", config.listen());
+        AccessMode http = config.http()
+                .listen()
+                .map(listen -> config.access().modeAt("http.listen", listen))
+                .orElse(rpc);
+        return rpc == AccessMode.TOKENS ? rpc : http;
+    }
+
+    private static Optional<ClusterKeys> keys(NodeConfig config, Node.Sources sources, String id) {
+        Optional<Path> folder = config.joining().keys();
+        if (folder.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(ClusterKeys.open(folder.get(), config.cluster().name(), id, sources.clock()));
+        } catch (BadKeys e) {
+            throw new InvalidConfig("cluster.keys-dir", folder.get().toString(), String.valueOf(e.getMessage()));
+        }
+    }
+}

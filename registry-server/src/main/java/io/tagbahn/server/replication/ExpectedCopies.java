@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.replication;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.peer.Change;
+import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.server.store.ContentHash;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.Tombstone;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** What each node should hold of an instance, worked out from its record. */
+public final class ExpectedCopies {
+
+    private final Owners owners;
+
+    public ExpectedCopies(Owners owners) {
+        this.owners = owners;
+    }
+
+    /**
+     * What one node should be told of an instance that is held here; absent where it is none of its business.
+     *
+     * @param home whether this node is told of changes of the record
+     * @param isTold whether this node is told of changes under an entry: what it holds under others may be outdated
+     */
+    public Optional<Change> copyFor(String node, InstanceSnapshot held, boolean home, Predicate<String> isTold) {
+        if (held.home() && owners.homes(held.id()).contains(node)) {
+            return Optional.of(record(held));
+        }
+        List<String> entries = new ArrayList<>(ownedBy(node, home ? held.entries() : held.posted()));
+        if (!home) {
+            entries.removeIf(isTold.negate());
+        }
+        return entries.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Change.PostedCopy(
+                        held.instance(), entries, held.generation(), held.word(), held.origin(), held.verdict()));
+    }
+
+    /** What one node has to be told so that it holds its share of a record and no more. */
+    public Change shareOf(String node, InstanceSnapshot record) {
+        if (owners.homes(record.id()).contains(node)) {
+            return record(record);
+        }
+        return new Change.PostedCopy(
+                record.instance(),
+                ownedBy(node, record.entries()),
+                record.generation(),
+                record.word(),
+                record.origin(),
+                record.verdict());
+    }
+
+    /** The record with what is left of its lease. */
+    public static Change.RecordCopy record(InstanceSnapshot held) {
+        return new Change.RecordCopy(
+                held.instance(),
+                held.entries(),
+                held.generation(),
+                held.leaseMillis(),
+                held.leftMillis(),
+                held.word(),
+                held.origin(),
+                held.verdict());
+    }
+
+    private List<String> ownedBy(String node, List<String> entries) {
+        List<String> owned = new ArrayList<>();
+        for (String entry : entries) {
+            if (owners.owners(entry).contains(node)) {
+                owned.add(entry);
+            }
+        }
+        return owned;
+    }
+
+    /** What all nodes should hold of a record, by node. */
+    public Map<String, InstanceDigest> expected(InstanceSnapshot record) {
+        Collection<String> homes = owners.homes(record.id());
+        Map<String, Long> sums = new LinkedHashMap<>();
+        homes.forEach(home -> sums.put(home, 0L));
+        long all = 0;
+        for (String entry : record.entries()) {
+            long hash = ContentHash.of(entry);
+            all += hash;
+            owners.owners(entry).forEach(owner -> sums.merge(owner, hash, Long::sum));
+        }
+        Map<String, InstanceDigest> expected = new LinkedHashMap<>();
+        for (Map.Entry<String, Long> posted : sums.entrySet()) {
+            expected.put(posted.getKey(), holding(record, homes.contains(posted.getKey()), all, posted.getValue()));
+        }
+        return expected;
+    }
+
+    /**
+     * What a node does hold, of what it should: entries that it doesn't own don't count, nor does a record of which it
+     * is no home.
+     */
+    public Optional<InstanceDigest> actual(String node, InstanceSnapshot held) {
+        boolean home = held.home() && owners.homes(held.id()).contains(node);
+        List<String> posted = ownedBy(node, held.posted());
+        if (!home && posted.isEmpty()) {
+            return Optional.empty();
+        }
+        long postedSum = sum(posted);
+        long entriesSum = !home || posted.equals(held.entries()) ? postedSum : sum(held.entries());
+        return Optional.of(holding(held, home, entriesSum, postedSum));
+    }
+
+    private static InstanceDigest holding(InstanceSnapshot held, boolean home, long entriesSum, long postedSum) {
+        long hash = ContentHash.mixed(held.generation(), ContentHash.of(held.instance()));
+        hash = ContentHash.mixed(hash, held.origin());
+        hash = ContentHash.mixed(hash, held.word().version());
+        if (held.verdict().version() > 0) {
+            hash = ContentHash.mixed(
+                    hash, held.verdict().version() * 2 + (held.verdict().failing() ? 1 : 0));
+        }
+        if (home) {
+            hash = ContentHash.mixed(hash, held.leaseMillis());
+            hash = ContentHash.mixed(hash, entriesSum);
+        }
+        InstanceDigest.Kind kind = home ? InstanceDigest.Kind.RECORD : InstanceDigest.Kind.POSTINGS;
+        return new InstanceDigest(held.id(), held.generation(), kind, ContentHash.mixed(hash, postedSum));
+    }
+
+    /** The nodes that should know of a deregistration: the homes, which would bring the instance back otherwise. */
+    public Collection<String> expected(Tombstone tombstone) {
+        return owners.homes(tombstone.id());
+    }
+
+    /** A deregistration as something that a node holds; how long it is remembered is its own affair. */
+    public static InstanceDigest holding(Tombstone tombstone) {
+        return new InstanceDigest(
+                tombstone.id(), tombstone.generation(), InstanceDigest.Kind.TOMBSTONE, tombstone.generation());
+    }
+
+    private static long sum(List<String> entries) {
+        long sum = 0;
+        for (String entry : entries) {
+            sum += ContentHash.of(entry);
+        }
+        return sum;
+    }
+
+    /** The homes of an instance, by their ranks. */
+    List<String> homes(InstanceId id) {
+        return List.copyOf(owners.homes(id));
+    }
+
+    /** Whether a node holds the record exactly if it is a home, and posts nothing that it doesn't own. */
+    boolean isInPlace(String node, InstanceSnapshot held) {
+        return held.home() == isHome(node, held.id())
+                && ownedBy(node, held.posted()).size() == held.posted().size();
+    }
+
+    /** Whether a node is the home of this rank, 0 being the first. */
+    public boolean isHome(String node, int rank, InstanceId id) {
+        return owners.homes(id).stream()
+                .skip(rank)
+                .findFirst()
+                .filter(node::equals)
+                .isPresent();
+    }
+
+    /** Whether a node is one of the homes. */
+    public boolean isHome(String node, InstanceId id) {
+        return owners.homes(id).contains(node);
+    }
+
+    /** The hash by which a holding counts in its bucket. */
+    public static long inBucket(InstanceDigest holding) {
+        return ContentHash.mixed(ContentHash.of(holding.id().value()), holding.hash());
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.NamesPage;
+import io.tagbahn.server.store.Utf8;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A page of entries while it is filled: takes in those that its reader may see, for as long as they fit. */
+final class PageBuilder implements Predicate<String> {
+    private final List<String> names = new ArrayList<>();
+    private final int limit;
+    private final Predicate<String> visible;
+    private int bytesLeft;
+    private int hidden;
+    private Optional<String> last = Optional.empty();
+    private boolean more;
+
+    PageBuilder(int limit, int bytesMax, Predicate<String> visible) {
+        this.limit = limit;
+        this.bytesLeft = bytesMax;
+        this.visible = visible;
+    }
+
+    @Override
+    public boolean test(String entry) {
+        if (!visible.test(entry)) {
+            more = ++hidden > RegistryService.HIDDEN_PER_PAGE_MAX;
+            // A cursor can be read: it names a hidden entry only where there is no other way to get on.
+            if (!more && names.isEmpty()) {
+                last = Optional.of(entry);
+            }
+            return !more;
+        }
+        bytesLeft -= Utf8.length(entry) + RegistryService.HEADER_BYTES;
+        more = names.size() == limit || bytesLeft < 0;
+        if (!more) {
+            names.add(entry);
+            last = Optional.of(entry);
+        }
+        return !more;
+    }
+
+    /** Whether all entries so far were hidden, and it takes further ones. */
+    boolean awaitsItsFirst() {
+        return names.isEmpty() && !more;
+    }
+
+    NamesPage end(boolean moreElsewhere, boolean degraded) {
+        Optional<String> next =
+                more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).text()) : Optional.empty();
+        return new NamesPage(names, next, degraded);
+    }
+}

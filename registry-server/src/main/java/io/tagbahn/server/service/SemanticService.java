@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Locality;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.SemanticLookupResult;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The front door of a node for what tags mean, beside {@link RegistryService}, through which every call is admitted. */
+public final class SemanticService {
+
+    private final RequestGuard gate;
+    private final Supplier<Cluster> cluster;
+
+    public SemanticService(RegistryService registry, Supplier<Cluster> cluster) {
+        this.gate = registry.gate();
+        this.cluster = cluster;
+    }
+
+    /**
+     * The tags that answer a query by meaning, and the instances that may be called.
+     *
+     * @param near the instances nearest to this place come first
+     */
+    public CompletionStage<SemanticDiscoverResult> semanticDiscover(
+            MatchQuery query, Optional<Locality> near, CallContext context) {
+        return gate.admitted(
+                context,
+                Permissions.readPattern(query.pattern()),
+                RequestGuard.READ_DEADLINE_DEFAULT,
+                (deadlineNanos, caller) -> cluster.get()
+                        .match(query, deadlineNanos)
+                        .thenApply(found -> ordered(found, near, gate, caller)));
+    }
+
+    /** What the ontologies in force on this node come to, for those who may read everything. */
+    public CompletionStage<Closure> closure(CallContext context) {
+        return gate.read(
+                context,
+                Permissions.readAll("a copy of the registry"),
+                deadlineNanos -> CompletableFuture.completedFuture(
+                        cluster.get().meaning().closure()));
+    }
+
+    /** What the caller may read of it: a broader tag that matches may be outside of its limits. */
+    static SemanticDiscoverResult ordered(
+            SemanticLookupResult found, Optional<Locality> near, RequestGuard gate, Principal caller) {
+        List<SemanticDiscoverResult.Found> matches =
+                new ArrayList<>(found.found().size());
+        for (SemanticLookupResult.Found each : found.found()) {
+            if (!gate.mayRead(caller, each.match().tag())) {
+                continue;
+            }
+            List<InstanceView> peers = each.peers();
+            if (near.isPresent() && peers.size() > 1) {
+                peers = new ArrayList<>(peers);
+                peers.sort(Comparator.comparingInt(
+                        peer -> near.get().distanceTo(peer.instance().locality())));
+            }
+            matches.add(new SemanticDiscoverResult.Found(each.match(), peers));
+        }
+        // They name tags that nearly match, wherever those lie.
+        List<String> diagnostics = caller.isUnlimited() ? found.diagnostics() : List.of();
+        return new SemanticDiscoverResult(matches, found.ontologyVersion(), found.degraded(), diagnostics);
+    }
+}
