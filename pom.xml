@@ -41,6 +41,7 @@
     <module>registry-server</module>
     <module>registry-client</module>
     <module>bench</module>
+    <module>bench/lab</module>
     <module>bench/micro</module>
     <module>cli</module>
   </modules>

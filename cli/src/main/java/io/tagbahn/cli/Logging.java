@@ -2,6 +2,7 @@
 package io.tagbahn.cli;
 
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.UsageError;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

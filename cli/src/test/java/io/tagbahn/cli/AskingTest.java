@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.StopSignal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

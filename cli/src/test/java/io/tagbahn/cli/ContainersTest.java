@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.cli.ContainerFiles.Service;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.node.ListenAddress;
 import io.tagbahn.server.node.NodeConfig;

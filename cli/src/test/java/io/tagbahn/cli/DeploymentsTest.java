@@ -145,7 +145,7 @@ final class DeploymentsTest {
         Map<?, ?> container = map(
                 list(at(map(at(set, "spec", "template", "spec")), "containers")).get(0));
         String described =
-                ContainerFiles.read("registry-server/src/main/resources/io/tagbahn/server/edge/http/openapi.json");
+                ContainerFiles.read("registry-server/src/main/resources/io/tagbahn/server/edge/rest/openapi.json");
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
             Object path = at(container, probe, "httpGet", "path");
             assertThat(described).contains("\"" + path + "\"");

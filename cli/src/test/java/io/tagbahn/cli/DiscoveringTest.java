@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.CaseStudy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.StopSignal;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tagbahn.cli.console.UsageError;
 import java.time.Instant;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;

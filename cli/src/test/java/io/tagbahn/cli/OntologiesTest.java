@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.CaseStudy;
+import io.tagbahn.cli.command.RegistryOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

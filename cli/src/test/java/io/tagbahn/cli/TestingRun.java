@@ -3,6 +3,10 @@ package io.tagbahn.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.StopSignal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

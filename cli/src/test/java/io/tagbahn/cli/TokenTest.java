@@ -8,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.AccessOptions;
+import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;

@@ -2,9 +2,9 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.HostPort;
-import io.tagbahn.rpc.BadPem;
-import io.tagbahn.rpc.Pem;
-import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.net.BadPem;
+import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

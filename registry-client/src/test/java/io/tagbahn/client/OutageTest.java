@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.net.LoopTimes;
 import java.util.Optional;
 import org.apache.thrift.TSerializable;
 

@@ -2,7 +2,7 @@
 package io.tagbahn.rpc;
 
 /** Bytes on a connection after which nothing on it can be understood: it has to be closed. */
-final class BrokenStream extends Exception {
+public final class BrokenStream extends Exception {
 
     private final CloseReason reason;
 

@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the calls of one event loop at their deadlines; ticks only while there are any. */
-final class Deadlines {
+public final class Deadlines {
 
     private final EventLoop loop;
     private final LongSupplier nanoTicker;
     private final DeadlineWheel wheel;
     private @Nullable Future<?> tick;
 
-    Deadlines(EventLoop loop, LongSupplier nanoTicker) {
+    public Deadlines(EventLoop loop, LongSupplier nanoTicker) {
         this.loop = loop;
         this.nanoTicker = nanoTicker;
         wheel = new DeadlineWheel(nanoTicker.getAsLong());

@@ -3,6 +3,7 @@ package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.tagbahn.rpc.codec.MessageLimits;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

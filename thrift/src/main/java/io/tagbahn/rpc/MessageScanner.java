@@ -2,6 +2,11 @@
 package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
+import io.tagbahn.rpc.codec.BinaryProtocol;
+import io.tagbahn.rpc.codec.CompactProtocol;
+import io.tagbahn.rpc.codec.MessageLimits;
+import io.tagbahn.rpc.codec.MessageTooLong;
+import io.tagbahn.rpc.codec.MethodNames;
 import org.apache.thrift.protocol.TProtocolException;
 import org.apache.thrift.protocol.TType;
 
@@ -12,7 +17,7 @@ import org.apache.thrift.protocol.TType;
  * more bytes come, so that every byte is looked at once however small the pieces are. It keeps the limits that the
  * protocols keep, and so refuses a size before the bytes that it announces are waited for.
  */
-final class MessageScanner {
+public final class MessageScanner {
 
     private enum Stage {
         VERSION,
@@ -53,7 +58,7 @@ final class MessageScanner {
 
     private int number;
 
-    MessageScanner(boolean compact, MessageLimits limits) {
+    public MessageScanner(boolean compact, MessageLimits limits) {
         this.compact = compact;
         this.limits = limits;
         kinds = new Kind[limits.depthMax()];
@@ -64,7 +69,7 @@ final class MessageScanner {
     }
 
     /** Begins the next message. */
-    void reset() {
+    public void reset() {
         stage = Stage.VERSION;
         depth = 0;
         entriesLeft = limits.containerEntriesMax();
@@ -74,7 +79,7 @@ final class MessageScanner {
     }
 
     /** Bytes of the message that begins at the reader index, or -1 where its end isn't there yet. */
-    int scan(ByteBuf bytes) throws BrokenStream {
+    public int scan(ByteBuf bytes) throws BrokenStream {
         int start = bytes.readerIndex();
         int available = bytes.readableBytes();
         try {

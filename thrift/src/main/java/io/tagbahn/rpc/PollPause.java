@@ -40,7 +40,7 @@ public final class PollPause {
         this.hurriedNanos = nowNanos;
     }
 
-    static PollPause none() {
+    public static PollPause none() {
         return new PollPause(Duration.ZERO, Set.of(), () -> false, 0);
     }
 
@@ -67,7 +67,7 @@ public final class PollPause {
      *
      * @param sleptNanos how long it slept in its last round, a pause included: one that is woken rarely has nothing to save
      */
-    long nanos(long sleptNanos, long nowNanos) {
+    public long nanos(long sleptNanos, long nowNanos) {
         boolean pauses = sleptNanos < 2 * lengthNanos && nowNanos - hurriedNanos > HURRY_NANOS && wanted.getAsBoolean();
         return pauses ? lengthNanos : 0;
     }

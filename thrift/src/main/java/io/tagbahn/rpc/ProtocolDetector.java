@@ -3,6 +3,7 @@ package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.tagbahn.rpc.codec.CompactProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -3,6 +3,8 @@ package io.tagbahn.rpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.tagbahn.rpc.codec.BufferProtocol;
+import io.tagbahn.rpc.codec.MessageTooLong;
 import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializable;

@@ -4,6 +4,8 @@ package io.tagbahn.rpc;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.TlsProvider;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;

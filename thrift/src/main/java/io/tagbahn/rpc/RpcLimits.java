@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.rpc.codec.MessageLimits;
 import java.time.Duration;
 
 /**
@@ -71,11 +72,11 @@ public record RpcLimits(
                 Duration.ofMinutes(10));
     }
 
-    MessageLimits message() {
+    public MessageLimits message() {
         return new MessageLimits(frameBytesMax, stringBytesMax, containerEntriesMax, depthMax);
     }
 
-    static void check(String name, long value, long min, long max) {
+    public static void check(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + " " + value + "; " + min + ".." + max + " are allowed");
         }

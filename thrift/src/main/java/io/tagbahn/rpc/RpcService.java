@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.rpc.codec.MethodNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.tagbahn.net.Backlog;
+import io.tagbahn.rpc.codec.BufferProtocol;
 import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Queue;

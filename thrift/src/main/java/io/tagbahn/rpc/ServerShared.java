@@ -3,6 +3,11 @@ package io.tagbahn.rpc;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.RateLimitedLog;
+import io.tagbahn.net.TlsProvider;
+import io.tagbahn.rpc.codec.BufferProtocol;
+import io.tagbahn.rpc.codec.MessageLimits;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;

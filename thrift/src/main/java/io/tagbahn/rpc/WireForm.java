@@ -2,7 +2,7 @@
 package io.tagbahn.rpc;
 
 /** How messages are written on a connection: in frames or one after the other, in which protocol. */
-enum WireForm {
+public enum WireForm {
     FRAMED_BINARY(true, false),
     FRAMED_COMPACT(true, true),
     UNFRAMED_BINARY(false, false),
@@ -27,7 +27,7 @@ enum WireForm {
         return framed;
     }
 
-    boolean compact() {
+    public boolean compact() {
         return compact;
     }
 }

@@ -2,7 +2,7 @@
 package io.tagbahn.wire;
 
 import io.tagbahn.model.Instance;
-import io.tagbahn.rpc.CachedEncoding;
+import io.tagbahn.rpc.codec.CachedEncoding;
 import io.tagbahn.thrift.ServicePeer;
 import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TProtocol;

@@ -14,7 +14,6 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
-import io.tagbahn.peer.RegisterCommand;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.RegisterQuery;
 import java.time.Duration;
@@ -51,21 +50,7 @@ public final class WireLease {
                 .setContext(WireContext.toWire(context));
     }
 
-    /** A registration that another node has read; its tags are taken as they are. */
-    static RegisterCommand command(RegisterQuery wire) {
-        return new RegisterCommand(
-                WireInstance.fromWire(wire.getInstance()),
-                wire.getServiceTags(),
-                lease(wire),
-                fromWire(wire.getMode()),
-                generation(wire));
-    }
-
-    static RegisterQuery toWire(RegisterCommand command) {
-        return query(command.instance(), command.tags(), command.lease(), command.mode(), command.generation());
-    }
-
-    private static RegisterQuery query(
+    public static RegisterQuery query(
             Instance instance,
             List<String> tags,
             Optional<Duration> lease,
@@ -82,11 +67,11 @@ public final class WireLease {
                 });
     }
 
-    private static Optional<Duration> lease(RegisterQuery wire) {
+    public static Optional<Duration> lease(RegisterQuery wire) {
         return wire.isSetLeaseMillis() ? Optional.of(Duration.ofMillis(wire.getLeaseMillis())) : Optional.empty();
     }
 
-    private static OptionalLong generation(RegisterQuery wire) {
+    public static OptionalLong generation(RegisterQuery wire) {
         return wire.isSetGeneration() ? OptionalLong.of(wire.getGeneration()) : OptionalLong.empty();
     }
 
@@ -207,7 +192,7 @@ public final class WireLease {
         }
     }
 
-    private static RegisterMode fromWire(io.tagbahn.thrift.@Nullable RegisterMode wire) {
+    public static RegisterMode fromWire(io.tagbahn.thrift.@Nullable RegisterMode wire) {
         if (wire == null) {
             return RegisterMode.REPLACE;
         }

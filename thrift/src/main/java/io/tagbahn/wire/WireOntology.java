@@ -6,9 +6,6 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
-import io.tagbahn.peer.OntologyHead;
-import io.tagbahn.peer.OntologyHeads;
-import java.util.List;
 import java.util.Optional;
 
 /** Ontologies on the wire. */
@@ -61,34 +58,5 @@ public final class WireOntology {
                 Optional.ofNullable(wire.getEffect())
                         .map(effect -> new OntologyEffect(
                                 effect.getTagsGaining(), effect.getTagsLosing(), effect.getExamples())));
-    }
-
-    // ------------------------------------------------------------ between nodes
-
-    public static io.tagbahn.thrift.peer.OntologyHead toWire(OntologyHead head) {
-        return new io.tagbahn.thrift.peer.OntologyHead(
-                head.iri(), head.version(), head.contentHash(), head.mediaType(), head.bytes());
-    }
-
-    /** @throws InvalidArgument where another node sent what is no head */
-    public static OntologyHead fromWire(io.tagbahn.thrift.peer.OntologyHead wire) {
-        iri(wire.getIri());
-        if (wire.getBytes() < 0) {
-            throw new InvalidArgument("bytes", wire.getBytes() + " is not within 0..");
-        }
-        return new OntologyHead(
-                wire.getIri(), wire.getVersion(), wire.getContentHash(), wire.getMediaType(), wire.getBytes());
-    }
-
-    public static io.tagbahn.thrift.peer.OntologyHeads toWire(OntologyHeads heads) {
-        List<io.tagbahn.thrift.peer.OntologyHead> wire =
-                heads.heads().stream().map(WireOntology::toWire).toList();
-        return new io.tagbahn.thrift.peer.OntologyHeads(WirePeer.toWire(heads.node()), heads.digest(), wire);
-    }
-
-    public static OntologyHeads fromWire(io.tagbahn.thrift.peer.OntologyHeads wire) {
-        List<OntologyHead> heads =
-                wire.getHeads().stream().map(WireOntology::fromWire).toList();
-        return new OntologyHeads(WirePeer.fromWire(wire.getNode()), wire.getDigest(), heads);
     }
 }

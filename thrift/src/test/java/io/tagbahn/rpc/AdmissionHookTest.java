@@ -4,6 +4,8 @@ package io.tagbahn.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.LoopTimes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ package io.tagbahn.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.net.EventLoops;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -22,7 +22,7 @@ import org.apache.thrift.transport.TMemoryBuffer;
 import org.apache.thrift.transport.TTransport;
 
 /** A blocking socket to a server, with libthrift's own protocols for what goes over it. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -49,7 +49,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    static byte[] message(WireForm form, byte type, String method, int sequenceId, TBase<?, ?> arguments)
+    public static byte[] message(WireForm form, byte type, String method, int sequenceId, TBase<?, ?> arguments)
             throws TException {
         TMemoryBuffer buffer = new TMemoryBuffer(256);
         TProtocol protocol = protocol(form, buffer);

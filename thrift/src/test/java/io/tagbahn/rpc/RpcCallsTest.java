@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.thrift.Discovery;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -11,6 +11,8 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.LoopTimes;
 import io.tagbahn.thrift.Discovery;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.TagDiscoveryQuery;

@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import org.apache.thrift.TBase;
 
 /** Generated structs that use every type of the protocols between them. */
-final class Structs {
+public final class Structs {
 
     private Structs() {}
 
-    static List<TBase<?, ?>> all() {
+    public static List<TBase<?, ?>> all() {
         List<TBase<?, ?>> all = new ArrayList<>();
         all.add(new Discovery.owners_args("tag é\uD83D\uDE00", Contexts.full()));
         all.add(new Discovery.advertise_args(register()));
@@ -81,7 +81,7 @@ final class Structs {
     }
 
     @SuppressWarnings("unchecked")
-    static <T extends TBase<?, ?>> T empty(T struct) {
+    public static <T extends TBase<?, ?>> T empty(T struct) {
         T copy = (T) struct.deepCopy();
         copy.clear();
         return copy;

@@ -12,6 +12,8 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.rpc.codec.BufferProtocol;
+import io.tagbahn.rpc.codec.MessageLimits;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.TagDiscoveryResult;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.calls;
 
-import io.tagbahn.bench.ClusterStarter;
-import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.bench.Progress;
-import io.tagbahn.bench.RunningCluster;
+import io.tagbahn.bench.harness.ClusterStarter;
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.harness.Progress;
+import io.tagbahn.bench.harness.RunningCluster;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.HostPort;

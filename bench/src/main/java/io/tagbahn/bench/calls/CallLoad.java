@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.calls;
 
-import io.tagbahn.bench.LoopOutcome;
-import io.tagbahn.bench.OpenLoop;
+import io.tagbahn.bench.harness.LoopOutcome;
+import io.tagbahn.bench.harness.OpenLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;

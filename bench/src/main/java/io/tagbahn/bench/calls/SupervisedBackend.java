@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.calls;
 
-import io.tagbahn.bench.JavaProcess;
+import io.tagbahn.bench.harness.JavaProcess;
 import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
-import io.tagbahn.bench.LoopOutcome;
-import io.tagbahn.bench.OpenLoop;
+import io.tagbahn.bench.harness.LoopOutcome;
+import io.tagbahn.bench.harness.OpenLoop;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseGrant;

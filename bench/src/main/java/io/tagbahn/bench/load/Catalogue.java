@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
  * @param tags how many
  * @param generation of all registrations
  */
-record Catalogue(int tags, long generation) {
+public record Catalogue(int tags, long generation) {
 
     private static final int TAGS_PER_INSTANCE = 100;
     private static final int CALLS_AT_ONCE = 16;
 
-    Catalogue {
+    public Catalogue {
         if (tags < 1) {
             throw new IllegalArgumentException("tags " + tags);
         }
@@ -46,7 +46,7 @@ record Catalogue(int tags, long generation) {
                 "10." + (1 + index / 62_500) + "." + index / 250 % 250 + "." + (1 + index % 250) + ":8080");
     }
 
-    void register(RpcClient client) {
+    public void register(RpcClient client) {
         inParts(index -> {
             List<Tag> some = new ArrayList<>();
             for (int i = index * TAGS_PER_INSTANCE; i < Math.min(tags, (index + 1) * TAGS_PER_INSTANCE); i++) {

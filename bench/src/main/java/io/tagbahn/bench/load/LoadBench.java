@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.ClusterStarter;
-import io.tagbahn.bench.EchoProcess;
-import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.bench.LoopOutcome;
-import io.tagbahn.bench.RawEcho;
-import io.tagbahn.bench.RunningCluster;
-import io.tagbahn.bench.RunningCluster.RunningNode;
+import io.tagbahn.bench.harness.ClusterStarter;
+import io.tagbahn.bench.harness.EchoProcess;
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.harness.LoopOutcome;
+import io.tagbahn.bench.harness.RawEcho;
+import io.tagbahn.bench.harness.RunningCluster;
+import io.tagbahn.bench.harness.RunningCluster.RunningNode;
 import io.tagbahn.bench.load.GcLog.Pauses;
 import io.tagbahn.bench.load.LoadRow.NodesUse;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import java.io.IOException;

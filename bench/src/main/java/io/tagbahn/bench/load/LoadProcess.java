@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.ClosedLoop;
-import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.bench.LoopOutcome;
-import io.tagbahn.bench.OpenLoop;
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.ClosedLoop;
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.harness.LoopOutcome;
+import io.tagbahn.bench.harness.OpenLoop;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import java.io.BufferedReader;
@@ -30,7 +30,7 @@ import org.HdrHistogram.Histogram;
 import org.apache.thrift.TBase;
 
 /** A process that makes load: reads {@linkplain Stage stages} line by line, and answers each with what it came to. */
-final class LoadProcess implements AutoCloseable {
+public final class LoadProcess implements AutoCloseable {
 
     private static final String READY = "ready ";
     private static final int CALLS_PENDING_MAX = 8_192;
@@ -46,7 +46,7 @@ final class LoadProcess implements AutoCloseable {
     }
 
     /** Starts one, which has made each of its calls once when this returns. */
-    static LoadProcess start(WorkerPlan plan) throws IOException {
+    public static LoadProcess start(WorkerPlan plan) throws IOException {
         JavaProcess process = JavaProcess.start(JVM, LoadProcess.class, plan.arguments());
         String line = process.answer();
         if (!line.startsWith(READY)) {
@@ -62,11 +62,11 @@ final class LoadProcess implements AutoCloseable {
     }
 
     /** Has it begin, without waiting for its end. */
-    void begin(Stage stage, int processes) throws IOException {
+    public void begin(Stage stage, int processes) throws IOException {
         process.say(stage.line(processes));
     }
 
-    LoopOutcome end() throws IOException {
+    public LoopOutcome end() throws IOException {
         String[] words = process.answer("done").split(" ", -1);
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(words[3]));

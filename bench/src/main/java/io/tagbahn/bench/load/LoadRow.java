@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.LoopOutcome;
+import io.tagbahn.bench.harness.LoopOutcome;
 import java.util.Optional;
 import java.util.OptionalDouble;
 

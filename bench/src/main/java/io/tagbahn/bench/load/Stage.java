@@ -4,7 +4,7 @@ package io.tagbahn.bench.load;
 import java.time.Duration;
 
 /** Some seconds of load. */
-sealed interface Stage {
+public sealed interface Stage {
 
     /** Whether it goes to the echo instead of the nodes. */
     boolean onEcho();

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param echo where the same calls are answered without doing anything
  * @param zipfExponent of the tags' {@linkplain Popularity popularity}
  */
-record WorkerPlan(
+public record WorkerPlan(
         int number,
         List<HostPort> nodes,
         HostPort echo,
@@ -24,7 +24,7 @@ record WorkerPlan(
         double zipfExponent,
         Catalogue catalogue) {
 
-    WorkerPlan {
+    public WorkerPlan {
         nodes = List.copyOf(nodes);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.load;
 
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.overload;
 
-import io.tagbahn.bench.LoopOutcome;
+import io.tagbahn.bench.harness.LoopOutcome;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.overload;
 
-import io.tagbahn.bench.CountingCluster;
-import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.bench.harness.CountingCluster;
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.net.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

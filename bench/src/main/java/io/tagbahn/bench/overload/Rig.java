@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.overload;
 
-import io.tagbahn.bench.CountingCluster;
-import io.tagbahn.bench.RunningCluster.RunningNode;
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.CountingCluster;
+import io.tagbahn.bench.harness.RunningCluster.RunningNode;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.scale;
 
-import io.tagbahn.bench.ClosedLoop;
-import io.tagbahn.bench.CountingCluster;
-import io.tagbahn.bench.LoopOutcome;
+import io.tagbahn.bench.harness.ClosedLoop;
+import io.tagbahn.bench.harness.CountingCluster;
+import io.tagbahn.bench.harness.LoopOutcome;
 import io.tagbahn.rpc.RpcClient;
 import java.io.IOException;
 import java.time.Duration;

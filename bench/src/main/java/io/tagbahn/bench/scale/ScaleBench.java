@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.scale;
 
-import io.tagbahn.bench.CountingCluster;
-import io.tagbahn.bench.JavaProcess;
-import io.tagbahn.bench.Progress;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.bench.harness.CountingCluster;
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.harness.Progress;
+import io.tagbahn.net.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

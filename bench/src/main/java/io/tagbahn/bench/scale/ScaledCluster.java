@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.scale;
 
-import io.tagbahn.bench.CountingCluster;
-import io.tagbahn.bench.EchoProcess;
-import io.tagbahn.bench.LoopOutcome;
-import io.tagbahn.bench.OpenLoop;
-import io.tagbahn.bench.RetryOnOverload;
-import io.tagbahn.bench.RunningCluster.RunningNode;
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.CountingCluster;
+import io.tagbahn.bench.harness.EchoProcess;
+import io.tagbahn.bench.harness.LoopOutcome;
+import io.tagbahn.bench.harness.OpenLoop;
+import io.tagbahn.bench.harness.RetryOnOverload;
+import io.tagbahn.bench.harness.RunningCluster.RunningNode;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.bench.scale.ScalePlan.Beating;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.thrift.ServiceNamesQuery;

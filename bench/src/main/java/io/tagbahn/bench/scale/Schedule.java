@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.scale;
 
-import io.tagbahn.bench.Progress;
+import io.tagbahn.bench.harness.Progress;
 
 /** How long the parts of a measurement take, roughly, so that the share that is done can be told. */
 final class Schedule {

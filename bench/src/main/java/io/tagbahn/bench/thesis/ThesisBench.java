@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
-import io.tagbahn.bench.ClusterStarter;
-import io.tagbahn.bench.EchoProcess;
-import io.tagbahn.bench.Progress;
-import io.tagbahn.bench.RunningCluster;
+import io.tagbahn.bench.harness.ClusterStarter;
+import io.tagbahn.bench.harness.EchoProcess;
+import io.tagbahn.bench.harness.Progress;
+import io.tagbahn.bench.harness.RunningCluster;
 import io.tagbahn.bench.thesis.ThesisPlan.Setup;
 import io.tagbahn.bench.thesis.ThesisRun.Sample;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Tag;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import java.io.BufferedReader;

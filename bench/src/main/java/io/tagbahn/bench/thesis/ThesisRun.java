@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
-import io.tagbahn.bench.RetryOnOverload;
-import io.tagbahn.bench.WireCall;
+import io.tagbahn.bench.harness.RetryOnOverload;
+import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;

@@ -4,8 +4,8 @@ package io.tagbahn.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.bench.RunningCluster;
-import io.tagbahn.bench.TestingClusters;
+import io.tagbahn.bench.harness.RunningCluster;
+import io.tagbahn.bench.harness.TestingClusters;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import java.nio.file.Path;

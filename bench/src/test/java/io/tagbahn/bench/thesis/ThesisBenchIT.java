@@ -3,7 +3,7 @@ package io.tagbahn.bench.thesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.bench.TestingClusters;
+import io.tagbahn.bench.harness.TestingClusters;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import java.nio.file.Path;

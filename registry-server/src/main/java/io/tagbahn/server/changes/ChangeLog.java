@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.changes;
 
-import io.tagbahn.peer.LogPosition;
-import io.tagbahn.peer.LoggedChange;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

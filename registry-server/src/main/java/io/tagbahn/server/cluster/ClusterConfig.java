@@ -32,8 +32,8 @@ public record ClusterConfig(
     static final Duration HINTS_KEPT = Duration.ofMinutes(5);
     static final Duration HINT_INTERVAL = Duration.ofMillis(500);
 
-    static final Duration HEDGE_MIN = Duration.ofMillis(10);
-    static final Duration HEDGE_MAX = Duration.ofMillis(200);
+    public static final Duration HEDGE_MIN = Duration.ofMillis(10);
+    public static final Duration HEDGE_MAX = Duration.ofMillis(200);
 
     public ClusterConfig {
         if (replicas < 1 || replicas > Placement.REPLICAS_MAX) {

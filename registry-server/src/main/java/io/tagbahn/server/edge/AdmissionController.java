@@ -5,7 +5,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.rpc.LoopTimes;
+import io.tagbahn.net.LoopTimes;
 import io.tagbahn.server.admission.AdaptiveConcurrencyLimit;
 import io.tagbahn.server.admission.AdmissionDecision;
 import io.tagbahn.server.admission.AdmissionMode;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.gossip;
 
-import io.tagbahn.server.cluster.ClusterMember;
-import io.tagbahn.server.cluster.NodeStage;
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.swim.MemberView;
 import java.util.ArrayList;
 import java.util.Arrays;

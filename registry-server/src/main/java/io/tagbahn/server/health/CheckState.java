@@ -3,7 +3,7 @@ package io.tagbahn.server.health;
 
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
-import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.server.protocol.HealthVerdict;
 
 /** An instance that this node checks, and what it has found lately. */
 final class CheckState {

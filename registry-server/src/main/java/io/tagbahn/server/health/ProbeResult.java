@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.health;
 
-import io.tagbahn.peer.CheckResponse;
+import io.tagbahn.server.protocol.CheckResponse;
 
 /**
  * What one check of an instance came to.

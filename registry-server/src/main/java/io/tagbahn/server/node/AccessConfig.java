@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.security.TlsFiles;
 import java.net.InetAddress;
 import java.nio.file.InvalidPathException;

@@ -4,8 +4,10 @@ package io.tagbahn.server.node;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.health.HealthLimits;
-import io.tagbahn.server.probe.AddressRange;
-import io.tagbahn.server.probe.ProbeTargets;
+import io.tagbahn.server.health.probe.AddressRange;
+import io.tagbahn.server.health.probe.ProbeTargets;
+import io.tagbahn.server.node.config.Setting;
+import io.tagbahn.server.node.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +20,7 @@ import java.util.List;
  */
 public record HealthConfig(boolean on, HealthLimits terms, List<AddressRange> allowed, List<AddressRange> denied) {
 
-    static final List<Setting> SETTINGS = List.of(
+    public static final List<Setting> SETTINGS = List.of(
             Setting.text(
                     "health.checks",
                     "true",

@@ -3,6 +3,8 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.HttpLimits;
+import io.tagbahn.server.node.config.Setting;
+import io.tagbahn.server.node.config.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +20,7 @@ public record HttpConfig(Optional<ListenAddress> listen, boolean asked, int thre
 
     private static final Duration DAY = Duration.ofDays(1);
 
-    static final List<Setting> SETTINGS = List.of(
+    public static final List<Setting> SETTINGS = List.of(
             Setting.text(
                     "http.listen",
                     "127.0.0.1:8500",

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.rpc.EventLoops;
-import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.WebResource;
 import io.tagbahn.server.edge.http.HttpLimits;
 import io.tagbahn.server.edge.http.HttpServer;
 import io.tagbahn.server.edge.http.HttpStats;
-import io.tagbahn.server.edge.http.RestApi;
+import io.tagbahn.server.edge.http.WebResource;
+import io.tagbahn.server.edge.rest.RestApi;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ public final class InvalidConfig extends IllegalArgumentException {
 
     private final String key;
 
-    InvalidConfig(String key, String value, String legal) {
+    public InvalidConfig(String key, String value, String legal) {
         super(key + " = " + value + ": " + legal);
         this.key = key;
     }

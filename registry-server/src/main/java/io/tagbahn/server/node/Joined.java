@@ -3,8 +3,8 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.admission.cluster.Quotas;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.Quotas;
 import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.server.store.StoreLimits;
 

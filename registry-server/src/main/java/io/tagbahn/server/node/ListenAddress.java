@@ -39,7 +39,7 @@ public record ListenAddress(Host host, int port) {
         return host.address().filter(InetAddress::isAnyLocalAddress).isPresent();
     }
 
-    InetSocketAddress socketAddress() {
+    public InetSocketAddress socketAddress() {
         return host.address()
                 .map(address -> new InetSocketAddress(address, port))
                 .orElseGet(() -> new InetSocketAddress(host.toString(), port));

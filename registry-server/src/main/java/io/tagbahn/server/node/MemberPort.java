@@ -3,13 +3,13 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.access.AccessMode;
-import io.tagbahn.server.cluster.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.edge.peer.GossipClient;
 import io.tagbahn.server.gossip.DuplicateNodeId;
 import io.tagbahn.server.gossip.Gossip;

@@ -12,6 +12,10 @@ import io.tagbahn.server.admission.QuotaTerms;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.sparql.SparqlTerms;
+import io.tagbahn.server.node.config.DnsSettings;
+import io.tagbahn.server.node.config.Settings;
+import io.tagbahn.server.node.config.SparqlSettings;
+import io.tagbahn.server.node.config.TracingSettings;
 import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.trace.TraceTerms;
@@ -87,7 +91,7 @@ public record NodeConfig(
         });
     }
 
-    static boolean isNodeId(String text) {
+    public static boolean isNodeId(String text) {
         return ID.matcher(text).matches();
     }
 

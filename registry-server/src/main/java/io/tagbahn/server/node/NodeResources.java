@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
 import java.nio.file.Path;

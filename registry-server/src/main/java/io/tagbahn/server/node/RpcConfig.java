@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.PollPause;
 import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.server.node.config.Setting;
+import io.tagbahn.server.node.config.Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +26,7 @@ public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) 
 
     private static final Duration DAY = Duration.ofDays(1);
 
-    static final List<Setting> SETTINGS = List.of(
+    public static final List<Setting> SETTINGS = List.of(
             Setting.count("rpc.threads", 0, 0, 1024, "Event loops; 0 takes one for each processor, 16 at most."),
             Setting.bytes(
                     "rpc.frame-bytes",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.ontology;
 
-import io.tagbahn.peer.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.ontology;
 
-import io.tagbahn.peer.OntologyHead;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.server.protocol.OntologyHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

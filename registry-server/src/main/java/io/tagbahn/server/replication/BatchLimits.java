@@ -2,10 +2,10 @@
 package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Change;
-import io.tagbahn.peer.HealthVerdict;
-import io.tagbahn.peer.InstanceDigest;
-import io.tagbahn.peer.StatusOverride;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;

@@ -2,8 +2,8 @@
 package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Change;
-import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Tombstone;

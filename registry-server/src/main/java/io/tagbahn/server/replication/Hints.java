@@ -3,7 +3,7 @@ package io.tagbahn.server.replication;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Change;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.store.ContentHash;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.InstanceDigest;
+import io.tagbahn.server.protocol.InstanceDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.BadPem;
+import io.tagbahn.net.BadPem;
 import java.nio.file.Path;
 
 /** The files of keys and certificates are not all there, not readable, or don't belong together; the message says what. */

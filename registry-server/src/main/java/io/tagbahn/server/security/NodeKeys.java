@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.BadPem;
-import io.tagbahn.rpc.Pem;
+import io.tagbahn.net.BadPem;
+import io.tagbahn.net.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

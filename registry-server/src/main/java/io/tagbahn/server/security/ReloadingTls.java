@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.BadPem;
-import io.tagbahn.rpc.Pem;
-import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.net.BadPem;
+import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.rpc.TlsProvider;
+import io.tagbahn.net.TlsProvider;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-import io.tagbahn.peer.LogPosition;
-import io.tagbahn.server.cluster.CatalogReader;
+import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.server.protocol.LogPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -7,7 +7,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ClosureChange;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.EntryPage;
+import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.ontology.OntologyDraft;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.peer.Change;
-import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.peer.ScanCursor;
+import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.store.Buckets;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -8,7 +8,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.SemanticLookupResult;
+import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
-import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.server.protocol.HealthVerdict;
 
 /** An instance that is to be checked, whose record is held, and what its checks have come to. */
 public record CheckedInstance(Instance instance, HealthVerdict verdict) {}

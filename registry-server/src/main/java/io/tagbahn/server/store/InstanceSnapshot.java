@@ -3,8 +3,8 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.HealthVerdict;
-import io.tagbahn.peer.StatusOverride;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.peer.StatusOverride;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.util.OptionalLong;
 
 /**

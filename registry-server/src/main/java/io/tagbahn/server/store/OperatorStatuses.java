@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.peer.StatusOverride;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

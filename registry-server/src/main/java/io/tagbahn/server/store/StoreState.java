@@ -5,7 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.server.protocol.HealthVerdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

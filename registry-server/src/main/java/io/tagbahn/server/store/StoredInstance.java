@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.peer.HealthVerdict;
+import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.Change;
+import io.tagbahn.server.protocol.Change;
 
 /**
  * What is remembered of an instance that is gone.

@@ -2,7 +2,7 @@
 package io.tagbahn.server.swim;
 
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.peer.ProtocolVersion;
+import io.tagbahn.server.protocol.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.Scheduler;
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.peer.LoggedChange;
+import io.tagbahn.server.protocol.LoggedChange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.LookupResult;
-import io.tagbahn.server.cluster.SemanticLookupResult;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.peer.LoggedChange;
-import io.tagbahn.server.cluster.ChangeFeed;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.Scheduler;
-import io.tagbahn.server.cluster.ThreadScheduler;
+import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.protocol.LoggedChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

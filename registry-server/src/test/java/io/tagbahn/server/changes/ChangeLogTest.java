@@ -3,9 +3,9 @@ package io.tagbahn.server.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.peer.LogPosition;
-import io.tagbahn.peer.LoggedChange;
-import io.tagbahn.peer.LoggedChange.Kind;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChange;
+import io.tagbahn.server.protocol.LoggedChange.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

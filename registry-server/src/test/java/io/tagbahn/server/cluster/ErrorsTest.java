@@ -3,10 +3,12 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.changes.Retention;
+import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyTerms;
 import java.time.Duration;

@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.server.cluster.replica.StoreWriter;
 import io.tagbahn.server.store.Now;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -8,33 +8,43 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.peer.ApplyResponse;
-import io.tagbahn.peer.Change;
-import io.tagbahn.peer.CheckResponse;
-import io.tagbahn.peer.CompareResponse;
-import io.tagbahn.peer.CopyPage;
-import io.tagbahn.peer.EntryList;
-import io.tagbahn.peer.LeaseTtlResponse;
-import io.tagbahn.peer.LogPosition;
-import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.peer.LookupResponse;
-import io.tagbahn.peer.MatchRequest;
-import io.tagbahn.peer.MatchResponse;
-import io.tagbahn.peer.OntologyHead;
-import io.tagbahn.peer.OntologyHeads;
-import io.tagbahn.peer.RenewResponse;
-import io.tagbahn.peer.ReplicaStatus;
-import io.tagbahn.peer.ScanCursor;
-import io.tagbahn.peer.TokenPage;
-import io.tagbahn.peer.WriteRequest;
-import io.tagbahn.peer.WriteResponse;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.RemoteReplica;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.StallDetector;
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.Membership;
+import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.edge.peer.WirePeer;
 import io.tagbahn.server.gossip.Roster;
 import io.tagbahn.server.health.HealthLimits;
 import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyTerms;
+import io.tagbahn.server.protocol.ApplyResponse;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.MatchRequest;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
 import io.tagbahn.server.sim.SwimCluster;
@@ -47,7 +57,6 @@ import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
 import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.MemberView;
-import io.tagbahn.wire.WirePeer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,9 +85,9 @@ import org.jspecify.annotations.Nullable;
  * nodes are delayed, get lost on their way there or back, and changes come a second time much later, by the numbers of
  * a seed.
  */
-final class SimulatedCluster {
+public final class SimulatedCluster {
 
-    static final long MILLI = 1_000_000;
+    public static final long MILLI = 1_000_000;
     private static final long TICK_NANOS = 100 * MILLI;
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(200);
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
@@ -92,7 +101,7 @@ final class SimulatedCluster {
 
     double echoes;
     Duration echoAfterMax = Duration.ofSeconds(20);
-    long delayNanosMax = 5 * MILLI;
+    public long delayNanosMax = 5 * MILLI;
     /** By how much later some nodes are told of changes. */
     final Map<String, Duration> lateAt = new LinkedHashMap<>();
 
@@ -103,7 +112,7 @@ final class SimulatedCluster {
     Duration repairInterval = Duration.ofSeconds(5);
 
     /** Of nodes that are started from now on. */
-    StoreLimits limits = StoreLimits.defaults();
+    public StoreLimits limits = StoreLimits.defaults();
 
     /** Has nodes that are started from now on check instances, each by its id; null for none. */
     @Nullable
@@ -116,7 +125,7 @@ final class SimulatedCluster {
     private final LeaseTerms leases;
     private final VirtualTime time;
 
-    SimulatedCluster(long seed, int replicas) {
+    public SimulatedCluster(long seed, int replicas) {
         this(seed, replicas, LeaseTerms.defaults());
     }
 
@@ -130,12 +139,12 @@ final class SimulatedCluster {
     }
 
     /** A run of a node, until it crashes or has left. */
-    final class SimulatedNode {
-        final String id;
+    public final class SimulatedNode {
+        public final String id;
         final int number;
         final SimProcess process;
-        final RegistrationStore store;
-        final Cluster cluster;
+        public final RegistrationStore store;
+        public final Cluster cluster;
         private final Roster roster;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Runnable> doubters = new ArrayList<>();
@@ -292,12 +301,12 @@ final class SimulatedCluster {
         }
     }
 
-    SimulatedNode node(String id) {
+    public SimulatedNode node(String id) {
         return Objects.requireNonNull(nodes.get(id), id);
     }
 
     /** Nodes that take part: found their cluster, and are not gone. */
-    List<SimulatedNode> running() {
+    public List<SimulatedNode> running() {
         return nodes.values().stream().filter(SimulatedNode::isRunning).toList();
     }
 
@@ -305,11 +314,11 @@ final class SimulatedCluster {
         return time.nowNanos();
     }
 
-    Now now() {
+    public Now now() {
         return new Now(nowNanos(), EPOCH_MILLIS + nowNanos() / MILLI);
     }
 
-    long deadline() {
+    public long deadline() {
         return nowNanos() + 2_000 * MILLI;
     }
 
@@ -317,17 +326,17 @@ final class SimulatedCluster {
         time.after(delay, task);
     }
 
-    void run(Duration length) {
+    public void run(Duration length) {
         time.run(length);
     }
 
     /** Lets time pass until the condition holds; false where it did not within the limit. */
-    boolean runUntil(BooleanSupplier condition, Duration limit) {
+    public boolean runUntil(BooleanSupplier condition, Duration limit) {
         return time.runUntil(condition, limit);
     }
 
     /** Starts a node with nothing; it takes part once it has found the cluster. */
-    void start(int number) {
+    public void start(int number) {
         int[] seeds = running().stream().mapToInt(node -> node.number).limit(3).toArray();
         SimProcess process = members.start(number, seeds.length == 0 ? new int[] {0} : seeds);
         process.watch(effect -> {
@@ -343,7 +352,7 @@ final class SimulatedCluster {
     }
 
     /** Starts nodes 0 to {@code count - 1} and waits until all are ready. */
-    void startAll(int count) {
+    public void startAll(int count) {
         for (int i = 0; i < count; i++) {
             start(i);
         }

@@ -10,7 +10,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.peer.RegisterCommand;
+import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.Ring;
 import io.tagbahn.server.ring.RingMember;

@@ -12,6 +12,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.Instance;

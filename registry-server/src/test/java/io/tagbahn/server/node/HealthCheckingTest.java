@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.probe.TestingGrpc;
+import io.tagbahn.server.health.probe.TestingGrpc;
 import io.tagbahn.thrift.CheckKind;
 import io.tagbahn.thrift.HealthCheck;
 import io.tagbahn.thrift.Instance;

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
+import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.thrift.Discovery;

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.server.node.config.Setting;
+import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.StoreLimits;

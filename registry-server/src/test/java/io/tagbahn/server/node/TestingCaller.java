@@ -4,7 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.thrift.CallContext;

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.peer.ProtocolVersion;
-import io.tagbahn.rpc.EventLoops;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.swim.TestingPackets;
 import io.tagbahn.thrift.peer.Gossip;

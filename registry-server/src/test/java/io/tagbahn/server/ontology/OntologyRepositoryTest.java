@@ -4,7 +4,7 @@ package io.tagbahn.server.ontology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.peer.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHead;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.CloseReason;
-import io.tagbahn.rpc.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.rpc.TlsProvider;
 import io.tagbahn.thrift.peer.Gossip;
 import java.io.IOException;
 import java.net.InetAddress;

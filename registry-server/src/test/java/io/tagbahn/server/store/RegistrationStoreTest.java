@@ -18,7 +18,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
-import io.tagbahn.peer.RegisterCommand;
+import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

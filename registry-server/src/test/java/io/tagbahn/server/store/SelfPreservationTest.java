@@ -10,7 +10,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.peer.RegisterCommand;
+import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

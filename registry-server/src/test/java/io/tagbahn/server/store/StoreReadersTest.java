@@ -12,7 +12,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.peer.RegisterCommand;
+import io.tagbahn.server.protocol.RegisterCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

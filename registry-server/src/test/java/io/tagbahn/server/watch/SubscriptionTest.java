@@ -3,7 +3,7 @@ package io.tagbahn.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.server.cluster.LookupResult;
+import io.tagbahn.server.cluster.read.LookupResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.micro;
 
-import io.tagbahn.bench.Dbpedia;
+import io.tagbahn.bench.harness.Dbpedia;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;

@@ -8,7 +8,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.peer.RegisterCommand;
+import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegisterResult;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.dns;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
-import io.tagbahn.rpc.LoopTimes;
+import io.tagbahn.net.LoopTimes;
 import io.tagbahn.server.edge.AdmissionController;
 import java.net.SocketAddress;
 import java.util.Optional;

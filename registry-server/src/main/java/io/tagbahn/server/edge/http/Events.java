@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
  *
  * @param question equal where streams may be told the same: what is asked for, and with which credentials
  */
-record Events(Object question, Source source) {
+public record Events(Object question, Source source) {
 
     /** Answers a question. */
     @FunctionalInterface
-    interface Source {
+    public interface Source {
         /**
          * Waits for what comes behind a token.
          *
@@ -31,7 +31,7 @@ record Events(Object question, Source source) {
      * @param token to go on with
      * @param data absent where nothing has happened
      */
-    record Event(String token, Optional<Data> data) {}
+    public record Event(String token, Optional<Data> data) {}
 
     /**
      * What an event tells.
@@ -39,5 +39,5 @@ record Events(Object question, Source source) {
      * @param told equal where what is written is the same
      * @param part writes it
      */
-    record Data(Object told, Json.Part part) {}
+    public record Data(Object told, Json.Part part) {}
 }

@@ -15,8 +15,6 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.edge.AdmissionController;
-import io.tagbahn.server.edge.WebRequest;
-import io.tagbahn.server.edge.WebResponse;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -4,7 +4,6 @@ package io.tagbahn.server.edge.http;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
-import io.tagbahn.server.edge.WebRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,20 +16,20 @@ import java.util.OptionalInt;
  *
  * @param names what stands in the path where the route has names, in their order
  */
-record HttpCall(WebRequest request, List<String> names) {
+public record HttpCall(WebRequest request, List<String> names) {
 
     static final String EVENTS = "text/event-stream";
 
-    CallContext context() {
+    public CallContext context() {
         return request.context();
     }
 
     /** The first name in the path. */
-    String name() {
+    public String name() {
         return names.get(0);
     }
 
-    Optional<String> parameter(String name) {
+    public Optional<String> parameter(String name) {
         List<String> values = parameters(name);
         if (values.size() > 1) {
             throw new InvalidArgument(name, "given " + values.size() + " times; once is allowed");
@@ -38,15 +37,15 @@ record HttpCall(WebRequest request, List<String> names) {
         return values.stream().findFirst();
     }
 
-    List<String> parameters(String name) {
+    public List<String> parameters(String name) {
         return request.parameters().getOrDefault(name, List.of());
     }
 
-    String needed(String name) {
+    public String needed(String name) {
         return parameter(name).orElseThrow(() -> new InvalidArgument(name, "missing"));
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         Optional<String> value = parameter(name);
         if (value.isEmpty()) {
             return false;
@@ -58,7 +57,7 @@ record HttpCall(WebRequest request, List<String> names) {
         };
     }
 
-    OptionalInt integer(String name) {
+    public OptionalInt integer(String name) {
         Optional<String> text = parameter(name);
         if (text.isEmpty()) {
             return OptionalInt.empty();
@@ -71,15 +70,15 @@ record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** 0 where it is absent. */
-    long number(String name) {
+    public long number(String name) {
         return parameter(name).map(text -> number(name, text)).orElse(0L);
     }
 
-    Optional<Duration> millis(String name) {
+    public Optional<Duration> millis(String name) {
         return parameter(name).map(text -> Duration.ofMillis(number(name, text)));
     }
 
-    static long number(String name, String text) {
+    public static long number(String name, String text) {
         boolean digits = !text.isEmpty() && text.length() <= 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         try {
             if (digits) {
@@ -92,7 +91,7 @@ record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** The place named by {@code near}: {@code zone=Z,node=N}, each part optional. */
-    Optional<Locality> near() {
+    public Optional<Locality> near() {
         return parameter("near").map(text -> {
             Optional<String> node = Optional.empty();
             Optional<String> zone = Optional.empty();
@@ -117,26 +116,26 @@ record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** Whether the caller would rather have events than one answer. */
-    boolean wantsEvents() {
+    public boolean wantsEvents() {
         return request.header("accept")
                 .filter(accept -> accept.toLowerCase(Locale.ROOT).contains(EVENTS))
                 .isPresent();
     }
 
     /** Where the reader of a stream goes on: what a browser says when it comes back, or else the parameter. */
-    Optional<String> token() {
+    public Optional<String> token() {
         return request.header("last-event-id").or(() -> parameter("token")).filter(text -> !text.isEmpty());
     }
 
     /** The type of the body, in lower case and without its parameters; empty where none is named. */
-    String contentType() {
+    public String contentType() {
         String type = request.header("content-type").orElse("");
         int end = type.indexOf(';');
         return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
     }
 
     /** @throws UnsupportedBody where the body is not in JSON, or packed */
-    void wantJson() {
+    public void wantJson() {
         if (!contentType().equals(Json.TYPE)) {
             throw new UnsupportedBody(contentType(), Json.TYPE);
         }
@@ -165,7 +164,7 @@ record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** Encodings that the answer may have. */
-    boolean accepts(String encoding) {
+    public boolean accepts(String encoding) {
         for (String each : request.header("accept-encoding").orElse("").split(",", -1)) {
             List<String> parts = new ArrayList<>(
                     List.of(each.strip().toLowerCase(Locale.ROOT).split(";", -1)));

@@ -28,7 +28,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
-import io.tagbahn.server.edge.WebResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;

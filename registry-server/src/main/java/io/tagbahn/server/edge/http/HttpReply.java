@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
-import io.tagbahn.server.edge.WebResponse;
 import java.util.function.Supplier;
 
 /** The answer to a request. */
-sealed interface HttpReply {
+public sealed interface HttpReply {
 
     /** An answer that is written down on the loop of its connection, not on the thread that came by what it says. */
     record Whole(Supplier<WebResponse> response) implements HttpReply {}

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.tagbahn.server.edge.WebResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /** JSON as it is read and written here. */
-final class Json {
+public final class Json {
 
-    static final String TYPE = "application/json";
+    public static final String TYPE = "application/json";
 
     /** Objects and lists within each other, in what is read. */
     static final int DEPTH_MAX = 16;
@@ -27,7 +26,7 @@ final class Json {
 
     private static final int NAME_CHARS_MAX = 1 << 16;
 
-    static final JsonFactory FACTORY = JsonFactory.builder()
+    public static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
@@ -41,7 +40,7 @@ final class Json {
 
     /** Something that writes itself. */
     @FunctionalInterface
-    interface Part {
+    public interface Part {
         void write(JsonGenerator json) throws IOException;
     }
 
@@ -59,7 +58,7 @@ final class Json {
         return answer(200, part, Map.of());
     }
 
-    static WebResponse answer(int status, Part part, Map<String, String> headers) {
+    public static WebResponse answer(int status, Part part, Map<String, String> headers) {
         return new WebResponse(status, TYPE, bytes(part), headers);
     }
 }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Decoding is strict: bytes that are no UTF-8 are refused, since a text that stands for them would be another one.
  */
-final class PercentEncoding {
+public final class PercentEncoding {
 
     private static final String UNRESERVED = "-._~";
 
@@ -58,7 +58,7 @@ final class PercentEncoding {
     }
 
     /** The text as it may stand between two slashes. */
-    static String encoded(String text) {
+    public static String encoded(String text) {
         StringBuilder encoded = new StringBuilder(text.length() + 16);
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
             char c = (char) (b & 0xFF);

@@ -14,7 +14,6 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.server.edge.WebResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /** What went wrong, as HTTP tells it: a problem in JSON (RFC 9457), with what the caller can decide by. */
-final class Problems {
+public final class Problems {
 
     static final String TYPE = "application/problem+json";
 
@@ -213,7 +212,7 @@ final class Problems {
     }
 
     /** For those to whom it is no problem that nobody was found: gives this instead, and leaves other errors as they are. */
-    static <T> Function<Throwable, T> whereNoPeers(T none) {
+    public static <T> Function<Throwable, T> whereNoPeers(T none) {
         return error -> {
             Throwable cause = error.getCause() == null ? error : error.getCause();
             if (cause instanceof NoPeersAvailable) {

@@ -16,12 +16,12 @@ import java.util.Map;
  * @param segments between the slashes, decoded; {@code /} has one, which is empty
  * @param parameters of the query, decoded, in their order
  */
-record RequestTarget(String path, List<String> segments, Map<String, List<String>> parameters) {
+public record RequestTarget(String path, List<String> segments, Map<String, List<String>> parameters) {
 
     static final int PARAMETERS_MAX = 10_100;
 
     /** @throws InvalidArgument where it is no path, or not well-formed */
-    static RequestTarget parse(String text) {
+    public static RequestTarget parse(String text) {
         String local = text;
         if (!local.startsWith("/")) {
             // RFC 9112, section 3.2.2: a server has to take the absolute form as well.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.server.edge.Operation;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -13,11 +14,11 @@ import java.util.concurrent.CompletionStage;
  * @param parameters of the query that it knows; one that ends in {@code *} stands for all that begin so. Others are refused
  * @param kind how much its calls matter
  */
-record Route(String method, String template, Set<String> parameters, Operation kind, Handler operation) {
+public record Route(String method, String template, Set<String> parameters, Operation kind, Handler operation) {
 
     /** What the route does; nothing in it blocks. */
     @FunctionalInterface
-    interface Handler {
+    public interface Handler {
         /** @return fails with {@link io.tagbahn.model.RegistryException}; throwing one is the same */
         CompletionStage<HttpReply> run(HttpCall call);
     }

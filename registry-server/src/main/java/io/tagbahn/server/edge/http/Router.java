@@ -2,8 +2,7 @@
 package io.tagbahn.server.edge.http;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.edge.WebRequest;
-import io.tagbahn.server.edge.WebResource;
+import io.tagbahn.server.edge.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** All that the HTTP port serves, by path and method. Immutable. */
-final class Router {
+public final class Router {
 
     private static final String ANY = "*";
 
@@ -27,7 +26,7 @@ final class Router {
     private record Entry(List<String> segments, Route route) {}
 
     /** Where a request leads. */
-    sealed interface Found {
+    public sealed interface Found {
 
         /** @param names what stands where the route has names */
         record At(Route route, List<String> names) implements Found {}
@@ -42,7 +41,7 @@ final class Router {
      * @param served makes of each route, and of each request to a resource, what is served in its place
      * @throws IllegalArgumentException where two have the same path
      */
-    Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
+    public Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
         this.served = served;
         all = routes.stream().map(served).toList();
         Set<String> seen = new HashSet<>();
@@ -61,12 +60,12 @@ final class Router {
         }
     }
 
-    List<Route> all() {
+    public List<Route> all() {
         return all;
     }
 
     /** HEAD leads where GET does. */
-    Found find(String method, RequestTarget target) {
+    public Found find(String method, RequestTarget target) {
         String asked = method.equals("HEAD") ? "GET" : method;
         Optional<WebResource> resource = resourceAt(target.path());
         if (resource.isPresent()) {

@@ -3,9 +3,9 @@ package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.peer.ProtocolVersion;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.thrift.peer.Gossip;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

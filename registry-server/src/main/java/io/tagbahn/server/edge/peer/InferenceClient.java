@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.peer;
 
-import io.tagbahn.peer.LogPosition;
-import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.peer.MatchRequest;
-import io.tagbahn.peer.MatchResponse;
-import io.tagbahn.peer.OntologyHead;
-import io.tagbahn.peer.OntologyHeads;
 import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.cluster.InferencePeer;
+import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.MatchRequest;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.peer.Peer.changes_args;
 import io.tagbahn.thrift.peer.Peer.changes_result;
@@ -20,9 +20,6 @@ import io.tagbahn.thrift.peer.Peer.ontologyChanged_args;
 import io.tagbahn.thrift.peer.Peer.ontologyChanged_result;
 import io.tagbahn.thrift.peer.Peer.ontologyPart_args;
 import io.tagbahn.thrift.peer.Peer.ontologyPart_result;
-import io.tagbahn.wire.WireLog;
-import io.tagbahn.wire.WireOntology;
-import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -41,9 +38,9 @@ final class InferenceClient implements InferencePeer {
         return client.call(
                 "match",
                 deadlineNanos,
-                from -> new match_args(from, WireSemantics.toWire(question)),
+                from -> new match_args(from, WireMatch.toWire(question)),
                 match_result::new,
-                result -> WireSemantics.fromWire(result.getSuccess(), PeerClient::peer));
+                result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
     }
 
     @Override
@@ -72,7 +69,7 @@ final class InferenceClient implements InferencePeer {
                 deadlineNanos,
                 from -> new ontologies_args(from, digest),
                 ontologies_result::new,
-                result -> WireOntology.fromWire(result.getSuccess()));
+                result -> WireOntologyHead.fromWire(result.getSuccess()));
     }
 
     @Override
@@ -80,7 +77,7 @@ final class InferenceClient implements InferencePeer {
         return client.call(
                 "ontologyPart",
                 deadlineNanos,
-                from -> new ontologyPart_args(from, WireOntology.toWire(head), offset),
+                from -> new ontologyPart_args(from, WireOntologyHead.toWire(head), offset),
                 ontologyPart_result::new,
                 ontologyPart_result::getSuccess);
     }
@@ -90,7 +87,7 @@ final class InferenceClient implements InferencePeer {
         return client.call(
                 "ontologyChanged",
                 deadlineNanos,
-                from -> new ontologyChanged_args(from, WireOntology.toWire(head)),
+                from -> new ontologyChanged_args(from, WireOntologyHead.toWire(head)),
                 ontologyChanged_result::new,
                 ontologyChanged_result::isSuccess);
     }

@@ -2,8 +2,8 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.peer.ProtocolVersion;
 import io.tagbahn.rpc.RpcCall;
+import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.server.security.CertifiedName;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.thrift.peer.Caller;

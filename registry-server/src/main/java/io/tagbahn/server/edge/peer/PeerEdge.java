@@ -2,23 +2,18 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.peer.LoggedChanges;
-import io.tagbahn.peer.WriteRequest;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.cluster.Replica;
+import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.EncodedServicePeer;
-import io.tagbahn.wire.WireChange;
 import io.tagbahn.wire.WireLease;
-import io.tagbahn.wire.WireLog;
-import io.tagbahn.wire.WireOntology;
-import io.tagbahn.wire.WirePeer;
-import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -307,8 +302,8 @@ public final class PeerEdge {
                                         arguments.getCaller(),
                                         call,
                                         (self, deadline) -> self.meaning()
-                                                .match(WireSemantics.fromWire(arguments.getQuestion()), deadline))
-                                .thenApply(matched -> WireSemantics.toWire(
+                                                .match(WireMatch.fromWire(arguments.getQuestion()), deadline))
+                                .thenApply(matched -> WireMatch.toWire(
                                         matched, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
                         Peer.match_result::setSuccess));
         service.method(
@@ -320,7 +315,7 @@ public final class PeerEdge {
                                         arguments.getCaller(),
                                         call,
                                         (self, deadline) -> self.meaning().ontologies(arguments.getDigest(), deadline))
-                                .thenApply(WireOntology::toWire),
+                                .thenApply(WireOntologyHead::toWire),
                         Peer.ontologies_result::setSuccess));
         service.method(
                 "ontologyPart",
@@ -332,7 +327,7 @@ public final class PeerEdge {
                                 call,
                                 (self, deadline) -> self.meaning()
                                         .ontologyPart(
-                                                WireOntology.fromWire(arguments.getHead()),
+                                                WireOntologyHead.fromWire(arguments.getHead()),
                                                 arguments.getOffset(),
                                                 deadline)),
                         (result, bytes) -> result.setSuccess(bytes)));
@@ -347,7 +342,7 @@ public final class PeerEdge {
                                 (self, deadline) -> self.meaning()
                                         .ontologyChanged(
                                                 arguments.getCaller().getNode(),
-                                                WireOntology.fromWire(arguments.getHead()),
+                                                WireOntologyHead.fromWire(arguments.getHead()),
                                                 deadline)),
                         (result, has) -> result.setSuccess(has)));
     }

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.peer.ProtocolVersion;
+import io.tagbahn.server.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.sparql;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.server.edge.WebResponse;
+import io.tagbahn.server.edge.http.WebResponse;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

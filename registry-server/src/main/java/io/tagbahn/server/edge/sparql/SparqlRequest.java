@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.edge.WebRequest;
+import io.tagbahn.server.edge.http.WebRequest;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

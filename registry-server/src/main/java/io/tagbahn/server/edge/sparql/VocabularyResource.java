@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
-import io.tagbahn.server.edge.WebRequest;
-import io.tagbahn.server.edge.WebResource;
-import io.tagbahn.server.edge.WebResponse;
+import io.tagbahn.server.edge.http.WebRequest;
+import io.tagbahn.server.edge.http.WebResource;
+import io.tagbahn.server.edge.http.WebResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

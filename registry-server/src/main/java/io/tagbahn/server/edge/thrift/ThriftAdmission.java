@@ -3,9 +3,9 @@ package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.net.LoopTimes;
 import io.tagbahn.rpc.AdmissionHook;
 import io.tagbahn.rpc.EncodedResponse;
-import io.tagbahn.rpc.LoopTimes;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.wire.WireContext;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Criticality;
-import io.tagbahn.rpc.LoopTimes;
+import io.tagbahn.net.LoopTimes;
 import io.tagbahn.server.admission.AdmissionDecision;
 import io.tagbahn.server.admission.AdmissionMode;
 import io.tagbahn.server.admission.AdmissionTerms;

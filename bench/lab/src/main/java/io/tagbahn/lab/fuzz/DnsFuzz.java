@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.lab.fuzz;
+
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.NodeConfig;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * Sends hostile datagrams and connections to the DNS port of a node in this process, and checks in between that a good
+ * question is answered as before, that no answer is longer than it may be, and that nothing answers an answer.
+ *
+ * <p>{@code --datagrams N --seed S}. Ends with 1 where anything was amiss.
+ */
+public final class DnsFuzz {
+
+    private static final int CHECK_EVERY = 200;
+    private static final int TIMEOUT_MILLIS = 1_000;
+
+    /** A flood takes good datagrams with it: whoever asks asks again, as resolvers do. */
+    private static final int ATTEMPTS_MAX = 5;
+
+    private static final int DATAGRAM_BYTES_MAX = 65_535;
+    private static final int EDNS_BYTES = 1_232;
+
+    private static final int TYPE_A = 1;
+    private static final int TYPE_SRV = 33;
+    private static final List<Integer> TYPES = List.of(1, 2, 6, 16, 28, 33, 41, 251, 252, 255, 0, 65_535);
+
+    private final InetSocketAddress server;
+    private final SplittableRandom random;
+    private final List<String> findings = new ArrayList<>();
+    private final Map<Integer, Long> codes = new HashMap<>();
+    private long checks;
+    private long attempts;
+    private int nextId;
+
+    private DnsFuzz(InetSocketAddress server, long seed) {
+        this.server = server;
+        this.random = new SplittableRandom(seed);
+    }
+
+    public static void main(String[] args) throws Exception {
+        Map<String, String> options = new HashMap<>();
+        for (int i = 0; i + 1 < args.length; i += 2) {
+            options.put(args[i], args[i + 1]);
+        }
+        int datagrams = Integer.parseInt(options.getOrDefault("--datagrams", "10000"));
+        long seed = Long.parseLong(options.getOrDefault("--seed", "1"));
+        Path folder = Files.createTempDirectory("tagbahn-dns-fuzz");
+        NodeConfig config = NodeConfig.parse(Map.of(
+                "node.listen",
+                "127.0.0.1:0",
+                "node.data-dir",
+                folder.toString(),
+                "http.listen",
+                "off",
+                "dns.listen",
+                "127.0.0.1:0",
+                "dns.idle-timeout",
+                "1s"));
+        try (Node node = Node.start(config);
+                RegistryClient registry =
+                        RegistryClient.connect(node.advertised().toString())) {
+            registry.register("books", "10.0.0.1:8080", "urn:fuzz");
+            for (int i = 0; i < 60; i++) {
+                registry.register("many", "10.0.1." + i + ":8080", "urn:fuzz");
+            }
+            DnsFuzz fuzz = new DnsFuzz(node.dnsAddress().orElseThrow(), seed);
+            fuzz.run(datagrams);
+            System.out.printf(
+                    "seed %d: %d datagrams and as many on connections, %d checks in %d attempts, answers by code %s, heap %d MiB%n",
+                    seed,
+                    datagrams,
+                    fuzz.checks,
+                    fuzz.attempts,
+                    fuzz.codes,
+                    (Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory()) >> 20);
+            fuzz.findings.forEach(finding -> System.out.println("amiss: " + finding));
+            System.out.println(fuzz.findings.isEmpty() ? "nothing amiss" : fuzz.findings.size() + " findings");
+            System.exit(fuzz.findings.isEmpty() ? 0 : 1);
+        }
+    }
+
+    private void run(int datagrams) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            Socket stream = connected();
+            check(socket);
+            for (int i = 1; i <= datagrams && findings.size() < 20; i++) {
+                send(socket, hostile());
+                stream = stream(stream, hostile());
+                if (i % CHECK_EVERY == 0) {
+                    check(socket);
+                }
+            }
+            stream.close();
+            check(socket);
+            checkConnection();
+        }
+    }
+
+    private void send(DatagramSocket socket, byte[] bytes) throws IOException {
+        socket.send(new DatagramPacket(bytes, bytes.length, server));
+    }
+
+    private Socket connected() throws IOException {
+        Socket socket = new Socket(server.getAddress(), server.getPort());
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        return socket;
+    }
+
+    /** Sends bytes as a message, or with a length that lies; begins anew where the server has had enough. */
+    private Socket stream(Socket stream, byte[] bytes) throws IOException {
+        int length = random.nextInt(8) == 0 ? random.nextInt(65_536) : bytes.length;
+        try {
+            stream.getOutputStream()
+                    .write(ByteBuffer.allocate(2 + bytes.length)
+                            .putShort((short) length)
+                            .put(bytes)
+                            .array());
+            if (random.nextInt(16) != 0) {
+                return stream;
+            }
+        } catch (IOException e) {
+            // It was closed, as it may be.
+            stream.close();
+            return connected();
+        }
+        stream.close();
+        return connected();
+    }
+
+    // ------------------------------------------------------------ what is sent
+
+    private byte[] hostile() {
+        byte[] good = query(
+                random.nextBoolean() ? "books.service.tagbahn" : "_x._tcp.many.service.tagbahn",
+                TYPES.get(random.nextInt(TYPES.size())),
+                random.nextBoolean() ? random.nextInt(65_536) : 0);
+        return switch (random.nextInt(6)) {
+            case 0 -> bytes(random.nextInt(1_500));
+            case 1 -> Arrays.copyOf(good, random.nextInt(good.length));
+            case 2 -> Arrays.copyOf(good, good.length + random.nextInt(500));
+            case 3 -> pointers(good);
+            case 4 -> counted(good);
+            default -> mutated(good);
+        };
+    }
+
+    private byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private byte[] mutated(byte[] good) {
+        byte[] bytes = good.clone();
+        for (int i = 1 + random.nextInt(8); i > 0; i--) {
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
+        }
+        return bytes;
+    }
+
+    /** Names that point to themselves, forward, or beyond the end. */
+    private byte[] pointers(byte[] good) {
+        byte[] bytes = good.clone();
+        int at = 12 + random.nextInt(bytes.length - 13);
+        bytes[at] = (byte) (0xC0 | random.nextInt(64));
+        bytes[at + 1] = (byte) random.nextInt(256);
+        return bytes;
+    }
+
+    /** Sections of other lengths than they say. */
+    private byte[] counted(byte[] good) {
+        byte[] bytes = good.clone();
+        ByteBuffer.wrap(bytes).putShort(4 + 2 * random.nextInt(4), (short) random.nextInt(65_536));
+        return bytes;
+    }
+
+    private static byte[] query(String name, int type, int ednsBytes) {
+        ByteBuffer query = ByteBuffer.allocate(512)
+                .putShort((short) 0)
+                .putShort((short) 0x0100)
+                .putShort((short) 1)
+                .putInt(0)
+                .putShort((short) (ednsBytes > 0 ? 1 : 0));
+        for (String label : name.split("\\.", -1)) {
+            query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+        }
+        query.put((byte) 0).putShort((short) type).putShort((short) 1);
+        if (ednsBytes > 0) {
+            query.put((byte) 0)
+                    .putShort((short) 41)
+                    .putShort((short) ednsBytes)
+                    .putInt(0)
+                    .putShort((short) 0);
+        }
+        return Arrays.copyOf(query.array(), query.position());
+    }
+
+    // ------------------------------------------------------------ what has to stay as it is
+
+    private byte[] numbered(byte[] query) {
+        nextId = (nextId + 1) & 0xFFFF;
+        ByteBuffer.wrap(query).putShort(0, (short) nextId);
+        return query;
+    }
+
+    private void check(DatagramSocket socket) throws IOException {
+        checks++;
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            attempts++;
+            if (isAnswered(socket)) {
+                return;
+            }
+        }
+        findings.add("a good question is not answered");
+    }
+
+    private boolean isAnswered(DatagramSocket socket) throws IOException {
+        byte[] good = numbered(query("bOOks.service.tagbahn", TYPE_A, EDNS_BYTES));
+        send(socket, good);
+        while (true) {
+            DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_BYTES_MAX], DATAGRAM_BYTES_MAX);
+            try {
+                socket.receive(packet);
+            } catch (SocketTimeoutException e) {
+                return false;
+            }
+            ByteBuffer answer = ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
+            checkAny(answer);
+            if (answer.getShort(0) == (short) nextId && answer.getShort(6) == 1 && isAnswer(answer, good)) {
+                return true;
+            }
+        }
+    }
+
+    /** What holds for all answers, whatever they answer. */
+    private void checkAny(ByteBuffer answer) {
+        if (answer.remaining() > EDNS_BYTES) {
+            findings.add("an answer of " + answer.remaining() + " bytes");
+        }
+        if (answer.remaining() < 12 || answer.get(2) >= 0) {
+            findings.add("what came is no answer");
+            return;
+        }
+        codes.merge(answer.get(3) & 0xF, 1L, Long::sum);
+    }
+
+    private static boolean isAnswer(ByteBuffer answer, byte[] query) {
+        int question = 12 + "books.service.tagbahn".length() + 2 + 4;
+        byte[] address = {10, 0, 0, 1};
+        byte[] told = new byte[4];
+        if (answer.remaining() < question + 16) {
+            return false;
+        }
+        answer.get(question + 12, told);
+        byte[] asked = new byte[question - 12];
+        answer.get(12, asked);
+        return Arrays.equals(told, address) && Arrays.equals(asked, Arrays.copyOfRange(query, 12, question));
+    }
+
+    private void checkConnection() throws IOException {
+        byte[] good = numbered(query("many.service.tagbahn", TYPE_SRV, 0));
+        try (Socket socket = connected()) {
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(2 + good.length)
+                            .putShort((short) good.length)
+                            .put(good)
+                            .array());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            byte[] answer = new byte[in.readUnsignedShort()];
+            in.readFully(answer);
+            if (ByteBuffer.wrap(answer).getShort(6) != 60) {
+                findings.add("a good question over a connection gets "
+                        + ByteBuffer.wrap(answer).getShort(6) + " answers");
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.lab.measure;
+
+import io.tagbahn.client.RegistryClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.HdrHistogram.Histogram;
+
+/**
+ * How long a node takes from its command until it is ready, and a new client in a warm JVM until its first answer.
+ *
+ * <pre>bench/run StartBench cli/target/tagbahn/bin/tagbahn</pre>
+ */
+public final class StartBench {
+
+    private static final int STARTS = 15;
+    private static final String READY = "ready ";
+
+    private StartBench() {}
+
+    /** @param args the launcher of a distribution */
+    public static void main(String[] args) throws IOException {
+        if (args.length != 1 || !Files.isExecutable(Path.of(args[0]))) {
+            System.err.println("usage: bench/run StartBench LAUNCHER   such as cli/target/tagbahn/bin/tagbahn");
+            System.exit(2);
+        }
+        Path folder = Files.createTempDirectory("tagbahn-start");
+        Histogram ready = new Histogram(3);
+        Histogram answered = new Histogram(3);
+        start(args[0], folder.resolve("warming"), new Histogram(3), new Histogram(3));
+        for (int i = 0; i < STARTS; i++) {
+            start(args[0], folder.resolve("node-" + i), ready, answered);
+        }
+        show("start to ready", ready);
+        show("connect to first answer", answered);
+    }
+
+    private static void start(String launcher, Path folder, Histogram ready, Histogram answered) throws IOException {
+        long startNanos = System.nanoTime();
+        Process node = new ProcessBuilder(launcher, "serve", "--data-dir", folder.toString())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (BufferedReader lines = node.inputReader(StandardCharsets.UTF_8)) {
+            String line = lines.readLine();
+            if (line == null || !line.startsWith(READY)) {
+                throw new IOException("the node did not start: does another one have the usual ports?");
+            }
+            long readyNanos = System.nanoTime();
+            ready.recordValue(readyNanos - startNanos);
+            try (RegistryClient client = RegistryClient.connect(line.substring(READY.length()))) {
+                client.register("books", "10.0.0.5:8080", "http://example.org/Book");
+                answered.recordValue(System.nanoTime() - readyNanos);
+            }
+        } finally {
+            node.destroyForcibly().onExit().join();
+        }
+    }
+
+    private static void show(String what, Histogram nanos) {
+        System.out.printf(
+                "%s, %d times: median %.0f ms, longest %.0f ms%n",
+                what, nanos.getTotalCount(), nanos.getValueAtPercentile(50) / 1e6, nanos.getMaxValue() / 1e6);
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.harness;
+
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.NodeConfig;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The program of a process in which one node runs after another, each new and empty: what Java has compiled for the first
+ * is there for the next.
+ */
+final class ReusedNode {
+
+    /** Between settings: folders may have blanks in their names. */
+    static final String SEPARATOR = "\t";
+
+    /** Ends the node there is, without a word to others; answers a line. */
+    static final String END = "end";
+
+    private ReusedNode() {}
+
+    /** Reads {@link #END}, or the settings of a node as {@code key=value} with tabs between, which answers its address. */
+    public static void main(String[] args) throws IOException {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            @Nullable Node node = null;
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (node != null) {
+                    node.kill();
+                    node = null;
+                }
+                if (line.equals(END)) {
+                    System.out.println(END);
+                } else {
+                    node = Node.start(NodeConfig.parse(settings(line)));
+                    System.out.println(node.advertised());
+                }
+            }
+            if (node != null) {
+                node.kill();
+            }
+        }
+    }
+
+    private static Map<String, String> settings(String line) {
+        Map<String, String> settings = new HashMap<>();
+        for (String each : line.split(SEPARATOR, -1)) {
+            int equals = each.indexOf('=');
+            settings.put(each.substring(0, equals), each.substring(equals + 1));
+        }
+        return settings;
+    }
+}

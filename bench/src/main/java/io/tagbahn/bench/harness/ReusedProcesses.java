@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.harness;
+
+import io.tagbahn.bench.harness.RunningCluster.RunningNode;
+import io.tagbahn.model.HostPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Clusters of nodes in processes of their own, one cluster after the other in the same processes.
+ *
+ * <p>A JVM takes half a minute of work until it has compiled what a node does, and several on few processors take that
+ * long each: a cluster in new ones measures compilers.
+ */
+public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
+
+    /** For so long after nodes have joined, owners on earlier rings are written to as well; on one machine news are fast. */
+    private static final Duration SETTLE = Duration.ofMillis(400);
+
+    private final Path folder;
+    private final List<JavaProcess> processes = new ArrayList<>();
+    private int clusters;
+
+    /** @param folder for the nodes' data and logs */
+    public ReusedProcesses(Path folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Returns when the ring has settled, so that each entry has as many owners as were asked for.
+     *
+     * @param jvm must be empty: the processes are there already
+     */
+    @Override
+    public RunningCluster start(int nodes, int replicas, List<String> jvm) {
+        if (!jvm.isEmpty()) {
+            throw new IllegalArgumentException("arguments for processes that run already: " + jvm);
+        }
+        Path own = folder.resolve("cluster-" + ++clusters);
+        try {
+            while (processes.size() < nodes) {
+                processes.add(process(processes.size() + 1));
+            }
+            List<JavaProcess> members = List.copyOf(processes.subList(0, nodes));
+            List<RunningCluster.RunningNode> running = new ArrayList<>();
+            members.get(0).say(settings(own, 1, replicas, ""));
+            running.add(answered(members.get(0), own, 1));
+            String seed = running.get(0).address().toString();
+            for (int i = 1; i < nodes; i++) {
+                members.get(i).say(settings(own, i + 1, replicas, seed));
+            }
+            for (int i = 1; i < nodes; i++) {
+                running.add(answered(members.get(i), own, i + 1));
+            }
+            for (RunningCluster.RunningNode node : running) {
+                CountingCluster.awaitAll(node.address(), nodes);
+            }
+            LockSupport.parkNanos(SETTLE.multipliedBy(2).toNanos());
+            return new Started(members, List.copyOf(running));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    private JavaProcess process(int number) throws IOException {
+        Path log = Files.createDirectories(folder).resolve("process-" + number + ".log");
+        return JavaProcess.start(
+                JavaProcess.AS_A_NODE, ReusedNode.class, List.of(), ProcessBuilder.Redirect.to(log.toFile()));
+    }
+
+    private static Path folderOf(Path cluster, int number) {
+        return cluster.resolve("node-" + number);
+    }
+
+    private static String settings(Path cluster, int number, int replicas, String seed) {
+        return String.join(
+                ReusedNode.SEPARATOR,
+                "node.listen=127.0.0.1:0",
+                "node.id=node-" + number,
+                "node.data-dir=" + folderOf(cluster, number),
+                "cluster.replicas=" + replicas,
+                "cluster.settle=" + SETTLE.toMillis() + "ms",
+                "cluster.seeds=" + seed);
+    }
+
+    private static RunningCluster.RunningNode answered(JavaProcess process, Path cluster, int number)
+            throws IOException {
+        return new RunningCluster.RunningNode(
+                HostPort.parse(process.answer()), process.pid(), folderOf(cluster, number));
+    }
+
+    private record Started(List<JavaProcess> processes, List<RunningNode> nodes) implements RunningCluster {
+
+        @Override
+        public void close() {
+            try {
+                for (JavaProcess process : processes) {
+                    process.say(ReusedNode.END);
+                }
+                for (JavaProcess process : processes) {
+                    process.answer();
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        for (JavaProcess process : processes) {
+            try {
+                process.close();
+            } catch (IOException e) {
+                process.kill(); // it has ended, or will now
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.bench;
+
+import io.tagbahn.cli.console.Environment;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code tagbahn bench}: the measurements. */
+@Command(
+        name = "bench",
+        description = "Measures: each command runs what it measures by itself, on this machine.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {"", "Example:", "  tagbahn bench thesis --quick"})
+public final class BenchCommand {
+
+    private final Environment environment;
+
+    public BenchCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    public CommandLine grammar() {
+        return new CommandLine(this)
+                .addSubcommand(new BenchThesisCommand(environment))
+                .addSubcommand(new BenchLoadCommand(environment))
+                .addSubcommand(new BenchScaleCommand(environment))
+                .addSubcommand(new BenchOverloadCommand(environment))
+                .addSubcommand(new BenchChaosCommand(environment))
+                .addSubcommand(new BenchResilienceCommand(environment))
+                .addSubcommand(new BenchAffinityCommand(environment))
+                .addSubcommand(new BenchChainCommand(environment));
+    }
+}

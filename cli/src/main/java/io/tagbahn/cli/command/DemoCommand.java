@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Folders;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.Table;
+import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.NodeConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tagbahn demo}. */
+@Command(
+        name = "demo",
+        description =
+                "Run the thesis's case study: start three local nodes, register five tags, search for horror works in the"
+                        + " registry and with Jena in the client, and explain the matches.",
+        footer = {"", "Example:", "  tagbahn demo --keep"})
+public final class DemoCommand implements Callable<Integer> {
+
+    private static final Duration READY_MAX = Duration.ofSeconds(30);
+    private static final Duration READY_POLL = Duration.ofMillis(20);
+
+    private final Environment environment;
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    @Option(names = "--keep", description = "Keep the nodes and registrations running until interrupted.")
+    private boolean keep;
+
+    public DemoCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        environment.stop().heed();
+        CaseStudy study = CaseStudy.load();
+        Path data = NodeSettings.fresh();
+        try (Node first = start(data, "node-1", "");
+                Node second = start(data, "node-2", first.advertised().toString());
+                Node third = start(data, "node-3", first.advertised().toString())) {
+            List<Node> nodes = List.of(first, second, third);
+            List<HostPort> addresses = nodes.stream().map(Node::advertised).toList();
+            awaitReady(nodes);
+            narrate("Registry nodes run at " + listed(addresses) + ".");
+            try (RegistryClient client = RegistryClient.connect(RegistryOptions.configOf(addresses))) {
+                client.ontologies().put(CaseStudy.ontology());
+                narrate("Uploaded the ontology " + CaseStudy.ontology().iri() + ".");
+                register(client, study);
+                return ask(client, study, addresses);
+            }
+        } finally {
+            Folders.remove(data);
+        }
+    }
+
+    private static Node start(Path data, String id, String seed) {
+        return Node.start(NodeConfig.parse(Map.of(
+                "node.id",
+                id,
+                "node.listen",
+                "127.0.0.1:0",
+                "cluster.seeds",
+                seed,
+                // All nodes stop together, so there is no node to hand data over to.
+                "cluster.handover",
+                "1ms",
+                NodeSettings.DATA_DIRECTORY,
+                data.resolve(id).toString())));
+    }
+
+    private void awaitReady(List<Node> nodes) {
+        long endNanos = environment.nanos().getAsLong() + READY_MAX.toNanos();
+        while (!nodes.stream().allMatch(node -> node.status().ready())) {
+            if (environment.nanos().getAsLong() - endNanos > 0) {
+                throw new NotReady(
+                        "the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s", Optional.empty());
+            }
+            if (environment.stop().await(READY_POLL)) {
+                throw new NotReady("stopped while the nodes were starting", Optional.empty());
+            }
+        }
+    }
+
+    private static String listed(List<HostPort> addresses) {
+        return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
+    }
+
+    private void register(RegistryClient client, CaseStudy study) {
+        narrate("", "Services register with tags that describe what they offer:", "");
+        List<List<String>> rows = new ArrayList<>();
+        study.entries().forEach((instance, tags) -> {
+            client.register(instance, tags);
+            for (Tag tag : tags) {
+                rows.add(List.of("  " + instance.address(), study.terms().shortened(tag.spelling())));
+            }
+        });
+        if (!json.isWanted()) {
+            Table.print(environment.out(), rows);
+        }
+    }
+
+    private int ask(RegistryClient client, CaseStudy study, List<HostPort> addresses) {
+        Terms terms = study.terms();
+        narrate("", "Which services offer horror works? Query: " + study.question(), "");
+        MatchQuery query = MatchQuery.of(study.pattern()).explained();
+        DiscoveryReport found = SemanticReport.of(client, query, Optional.empty());
+        if (json.isWanted()) {
+            environment.out().json(found.json());
+        } else {
+            found.print(environment, terms);
+            narrate("", "The registry inferred these matches.");
+            Discovery local = Inferred.of(SemanticIndex.over(client, Reasoning.rdfs()), query);
+            boolean same = local.matches().equals(found.matches());
+            narrate("The client then listed all tags, ran Jena's RDFS reasoner, and found "
+                    + (same ? "the same hosts." : "a different result: " + local.json()));
+        }
+        if (keep) {
+            environment.out().flush();
+            environment.say("the nodes keep running until you press Ctrl-C; in another terminal, try:");
+            for (String command : List.of(
+                    "names",
+                    "discover --name service-2",
+                    "ontology list",
+                    "discover --concept :Obra --prefix =http://example.org/obras# --explain")) {
+                environment.err().println("  tagbahn " + command + " --registry " + listed(addresses));
+            }
+            environment.stop().await();
+        }
+        return found.exitCode();
+    }
+
+    private void narrate(String... lines) {
+        if (!json.isWanted()) {
+            for (String line : lines) {
+                environment.out().line(line);
+            }
+        }
+    }
+}

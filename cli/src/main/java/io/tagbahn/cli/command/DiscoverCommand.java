@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.command.DiscoveryReport.Found;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.cli.terms.TagArgument;
+import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.cli.terms.TermOptions;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.ServicePeers;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.Reasoning;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tagbahn discover}. */
+@Command(
+        name = "discover",
+        description = "Find hosts by name, by exact tag, or by meaning (--concept, --statement). Results are listed in"
+                + " that order.",
+        footer = {
+            "",
+            "Exits with 1 if nothing is found.",
+            "",
+            "Examples:",
+            "  tagbahn discover --concept :Payment --explain \\",
+            "      --prefix =https://shop.example/ns#",
+            "  tagbahn discover --concept :EuroPayment --reasoner owl \\",
+            "      --prefix =https://shop.example/ns#"
+        })
+public final class DiscoverCommand implements Callable<Integer> {
+
+    /** The process that infers. */
+    enum Inference {
+        REGISTRY,
+        CLIENT;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The values of {@code --mode}. */
+    enum Mode {
+        SPECIALISE(MatchMode.SPECIALISE),
+        COVER(MatchMode.COVER),
+        ANY(MatchMode.ANY);
+
+        private final MatchMode mode;
+
+        Mode(MatchMode mode) {
+            this.mode = mode;
+        }
+
+        MatchMode mode() {
+            return mode;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Environment environment;
+
+    @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    @Mixin
+    private TermOptions termOptions = new TermOptions();
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    @Option(names = "--tag", paramLabel = "TAG", description = "Find this exact tag. Repeatable.")
+    private List<String> tags = new ArrayList<>();
+
+    @Option(names = "--name", paramLabel = "N", description = "Find the service with this name.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--concept",
+            paramLabel = "IRI",
+            description = "Find tags that advertise this concept, or a narrower or broader one (see --mode).")
+    private @Nullable String concept;
+
+    @Option(
+            names = "--statement",
+            paramLabel = "S",
+            description = "Find statement tags that match this one term by term. * matches any term.")
+    private @Nullable String statement;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "specialise: equal or narrower tags (default). cover: equal or broader tags. any: both,"
+                    + " best first.")
+    private Mode mode = Mode.SPECIALISE;
+
+    @Option(names = "--subjects", description = "With --concept, also find statements whose subject matches.")
+    private boolean subjects;
+
+    @Option(
+            names = "--infer",
+            paramLabel = "WHERE",
+            description = "registry: infer in the registry (default). client: fetch all tags and infer locally.")
+    private @Nullable Inference inference;
+
+    @Option(
+            names = "--ontology",
+            paramLabel = "FILE",
+            description = "Use this ontology instead of the registry's: .ttl .nt .rdf .owl .xml .jsonld. Implies"
+                    + " --infer client. Repeatable.")
+    private List<Path> ontologies = new ArrayList<>();
+
+    @Mixin
+    private ReasonerOptions reasoner = new ReasonerOptions();
+
+    @Option(names = "--explain", description = "Show the axioms that make each tag match.")
+    private boolean explain;
+
+    @Option(
+            names = "--near",
+            paramLabel = "PLACE",
+            description = "List the nearest instances first: zone=Z, node=N, region=R, or several separated by commas.")
+    private @Nullable String near;
+
+    public DiscoverCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        if (inference == Inference.REGISTRY && !ontologies.isEmpty()) {
+            throw new UsageError("the registry infers with its own ontologies: upload this one with"
+                    + " 'tagbahn ontology put', or use --infer client");
+        }
+        if (inference == Inference.REGISTRY && reasoner.isGiven()) {
+            throw new UsageError("--reasoner runs in the client: remove --infer registry, or use --infer client");
+        }
+        TermExpander terms = termOptions.terms();
+        List<MatchQuery> queries = queries(terms);
+        if (tags.isEmpty() && name == null && queries.isEmpty()) {
+            throw new UsageError("no query: give --tag, --name, --concept or --statement");
+        }
+        Optional<Locality> here = Optional.ofNullable(near).map(DiscoverCommand::place);
+        // Read files first, so that a broken one is reported even if the query would find nothing.
+        List<Ontology> documents = Ontologies.read(ontologies);
+        Optional<Reasoning> reasoning = reasoner.reasoning();
+        Discovery found;
+        try (RegistryClient client = registry.connect(environment)) {
+            found = byName(client).and(byTags(client, terms));
+            if (!queries.isEmpty()) {
+                found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
+            }
+            found = ordered(found, client, here);
+        }
+        if (json.isWanted()) {
+            environment.out().json(found.json());
+        } else {
+            found.print(environment, terms);
+        }
+        return found.exitCode();
+    }
+
+    /** The index for inference in the client; empty if the registry infers. */
+    private Optional<SemanticIndex> localIndex(
+            RegistryClient client, List<Ontology> documents, Optional<Reasoning> reasoning) {
+        if (reasoning.isPresent()) {
+            try {
+                return Optional.of(
+                        documents.isEmpty()
+                                ? SemanticIndex.over(client, reasoning.get())
+                                : SemanticIndex.over(client, documents, reasoning.get()));
+            } catch (InvalidArgument e) {
+                throw ReasonerOptions.atOption(e);
+            }
+        }
+        if (!documents.isEmpty()) {
+            return Optional.of(SemanticIndex.over(client, documents));
+        }
+        return inference == Inference.CLIENT ? Optional.of(SemanticIndex.over(client)) : Optional.empty();
+    }
+
+    private static Discovery semantic(
+            RegistryClient client, List<MatchQuery> queries, Optional<SemanticIndex> index, Optional<Locality> here) {
+        Discovery found = Discovery.NOTHING;
+        for (MatchQuery query : queries) {
+            found = found.and(index.isPresent() ? Inferred.of(index.get(), query) : Inferred.of(client, query, here));
+        }
+        return found;
+    }
+
+    private List<MatchQuery> queries(TermExpander terms) {
+        List<MatchQuery> queries = new ArrayList<>();
+        if (concept != null) {
+            queries.add(query("--concept", terms.concept(concept)));
+        }
+        if (statement != null) {
+            queries.add(query("--statement", terms.statement(statement)));
+        }
+        return queries;
+    }
+
+    private MatchQuery query(String option, String pattern) {
+        try {
+            MatchQuery query =
+                    MatchQuery.of(TagPattern.parse(pattern)).inMode(mode.mode).limitedTo(MatchQuery.LIMIT_MAX);
+            query = explain ? query.explained() : query;
+            return subjects ? query.withSubjects() : query;
+        } catch (InvalidArgument e) {
+            throw e.at(option);
+        }
+    }
+
+    private DiscoveryReport byName(RegistryClient client) {
+        if (name == null) {
+            return DiscoveryReport.NOTHING;
+        }
+        try {
+            ServicePeers peers = client.discover(name);
+            return new DiscoveryReport(List.of(Found.exactly(name, peers.instances())), peers.degraded(), List.of());
+        } catch (NoPeersAvailable e) {
+            return DiscoveryReport.NOTHING;
+        }
+    }
+
+    private DiscoveryReport byTags(RegistryClient client, TermExpander terms) {
+        if (tags.isEmpty()) {
+            return DiscoveryReport.NOTHING;
+        }
+        List<String> spellings = tags.stream()
+                .map(tag -> TagArgument.parse(tag, terms).spelling())
+                .distinct()
+                .toList();
+        try {
+            TagPeers peers = client.tagDiscover(spellings);
+            List<Found> found = spellings.stream()
+                    .filter(peers.instances()::containsKey)
+                    .map(tag -> Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
+                    .toList();
+            return new DiscoveryReport(found, peers.degraded(), List.of());
+        } catch (NoPeersAvailable e) {
+            return DiscoveryReport.NOTHING;
+        }
+    }
+
+    private static DiscoveryReport ordered(DiscoveryReport found, RegistryClient client, Optional<Locality> here) {
+        List<Found> matches = found.matches().stream()
+                .map(each -> new Found(
+                        each.match(),
+                        here.map(place -> client.near(place).order(each.instances()))
+                                .orElseGet(() -> byId(each.instances()))))
+                .toList();
+        return new DiscoveryReport(matches, found.degraded(), found.diagnostics());
+    }
+
+    private static List<Instance> byId(List<Instance> instances) {
+        return instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
+    }
+
+    private static Locality place(String text) {
+        Map<String, String> parts = new LinkedHashMap<>();
+        for (String part : text.split(",", -1)) {
+            int equals = part.indexOf('=');
+            String key = equals < 0 ? part : part.substring(0, equals);
+            if (equals < 0 || !List.of("zone", "node", "region").contains(key)) {
+                throw new InvalidArgument("--near", "'" + part + "' must be zone=Z, node=N or region=R");
+            }
+            parts.put(key, part.substring(equals + 1));
+        }
+        try {
+            return new Locality(
+                    Optional.ofNullable(parts.get("node")),
+                    Optional.ofNullable(parts.get("zone")),
+                    Optional.ofNullable(parts.get("region")));
+        } catch (InvalidArgument e) {
+            throw e.within("--near");
+        }
+    }
+}

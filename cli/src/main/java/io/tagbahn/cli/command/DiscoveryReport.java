@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.Table;
+import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Match;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of a discovery, as text or JSON.
+ *
+ * @param degraded true if it may be incomplete or stale
+ * @param diagnostics hints about the query, such as unknown terms
+ */
+record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagnostics) {
+
+    static final DiscoveryReport NOTHING = new DiscoveryReport(List.of(), false, List.of());
+
+    DiscoveryReport {
+        matches = List.copyOf(matches);
+        diagnostics = List.copyOf(diagnostics);
+    }
+
+    /** A tag that matches, why, and the instances that carry it. */
+    record Found(Match match, List<Instance> instances) {
+
+        Found {
+            instances = List.copyOf(instances);
+        }
+
+        /** An exact match of a name or tag. */
+        static Found exactly(String tag, List<Instance> instances) {
+            return new Found(new Match(tag, Degree.EXACT, 0, List.of()), instances);
+        }
+    }
+
+    /** Appends the other result to this one. */
+    Discovery and(Discovery other) {
+        List<Found> both = new ArrayList<>(matches);
+        both.addAll(other.matches);
+        List<String> said = new ArrayList<>(diagnostics);
+        said.addAll(other.diagnostics);
+        return new DiscoveryReport(both, degraded || other.degraded, said);
+    }
+
+    int exitCode() {
+        return matches.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+    }
+
+    JsonObject json() {
+        JsonArray found = new JsonArray();
+        for (Found each : matches) {
+            JsonArray instances = new JsonArray();
+            each.instances().forEach(instance -> instances.add(JsonOutput.of(instance)));
+            JsonObject entry = new JsonObject();
+            entry.addProperty("tag", each.match().tag());
+            entry.addProperty("degree", each.match().degree().name());
+            entry.addProperty("distance", each.match().distance());
+            entry.add(
+                    "explanation",
+                    JsonForm.strings(each.match().explanation().stream()
+                            .map(Discovery::axiom)
+                            .toList()));
+            if (!each.match().derivedSteps().isEmpty()) {
+                entry.add("derived", JsonForm.strings(each.match().derivedSteps()));
+            }
+            entry.add("instances", instances);
+            found.add(entry);
+        }
+        JsonObject document = new JsonObject();
+        document.add("matches", found);
+        document.addProperty("degraded", degraded);
+        document.add("diagnostics", JsonOutput.strings(diagnostics));
+        return document;
+    }
+
+    /** Prints the matches to standard output and the warnings to standard error. */
+    void print(Environment environment, Terms terms) {
+        printMatches(environment, terms);
+        printOddities(environment, terms);
+        if (matches.isEmpty()) {
+            environment.say("nothing found");
+        }
+    }
+
+    /** Prints the warnings to standard error. */
+    void printOddities(Environment environment, Terms terms) {
+        if (degraded) {
+            environment.say("some nodes did not respond; the result may be incomplete");
+        }
+        diagnostics.forEach(text -> environment.say(terms.shortened(text)));
+    }
+
+    /** Prints the matches only. */
+    void printMatches(Environment environment, Terms terms) {
+        for (Found each : matches) {
+            print(each, environment.out(), terms);
+        }
+    }
+
+    private static String axiom(String step) {
+        return step.endsWith(Match.DERIVED) ? step.substring(0, step.length() - Match.DERIVED.length()) : step;
+    }
+
+    private static void print(Found found, Output out, Terms terms) {
+        Match match = found.match();
+        String tag = match.tag();
+        out.line(terms.shortened(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">"));
+        out.line("  " + match.degree()
+                + (match.distance() == 0
+                        ? ""
+                        : match.distance() == 1 ? ", 1 step" : ", " + match.distance() + " steps"));
+        for (String step : match.explanation()) {
+            out.line("  because " + terms.shortened(axiom(step))
+                    + (step.endsWith(Match.DERIVED) ? " (derived by the reasoner)" : ""));
+        }
+        List<List<String>> rows = new ArrayList<>();
+        for (Instance instance : found.instances()) {
+            rows.add(List.of(
+                    "  at " + instance.address(),
+                    instance.id().value(),
+                    instance.locality().zone().map(zone -> "zone " + zone).orElse("")));
+        }
+        Table.print(out, rows);
+    }
+}

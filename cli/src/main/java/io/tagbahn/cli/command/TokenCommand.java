@@ -1,0 +1,415 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.Table;
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryTokens;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.NewToken;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.TokenInfo;
+import io.tagbahn.model.TokenLimits;
+import io.tagbahn.model.TokenRequest;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.access.TokenText;
+import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.disk.TokenInbox;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tagbahn token}: what callers show so that the registry lets them. */
+@Command(
+        name = "token",
+        description = "Makes, lists and revokes tokens, by which the registry knows what a caller may do.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "docs/security.md tells about scopes and limits.",
+            "",
+            "Example:",
+            "  tagbahn token bootstrap --out operator"
+        })
+public final class TokenCommand implements Callable<Integer> {
+
+    @Override
+    public Integer call() {
+        throw new UsageError("which? bootstrap, create, list, or revoke ID ('tagbahn token --help')");
+    }
+
+    private static JsonObject json(TokenInfo info) {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", info.id());
+        json.add(
+                "scopes",
+                JsonOutput.strings(info.scopes().stream().map(Scope::toString).toList()));
+        json.add("names", JsonOutput.strings(info.limits().names()));
+        json.add("namePrefixes", JsonOutput.strings(info.limits().namePrefixes()));
+        json.add("tagPrefixes", JsonOutput.strings(info.limits().tagPrefixes()));
+        json.add(
+                "concepts",
+                JsonOutput.strings(
+                        info.limits().concepts().stream().map(Iri::value).toList()));
+        json.addProperty("created", info.created().toString());
+        json.addProperty("createdBy", info.createdBy());
+        json.addProperty("expires", info.expires().map(Instant::toString).orElse(null));
+        json.addProperty("revoked", info.revoked().map(Instant::toString).orElse(null));
+        json.addProperty("note", info.note().orElse(null));
+        return json;
+    }
+
+    /** Where a new token goes. */
+    static final class Destination {
+
+        @Option(
+                names = "--out",
+                paramLabel = "FILE",
+                description =
+                        "Write the token there, for its owner alone, instead of printing it. There must be no such"
+                                + " file.")
+        private @Nullable Path file;
+
+        @Mixin
+        private JsonOption json = new JsonOption();
+
+        void tell(NewToken made, Environment environment) {
+            Path out = file;
+            if (out != null) {
+                write(out, made.token());
+            }
+            if (json.isWanted()) {
+                JsonObject document = json(made.info());
+                if (out == null) {
+                    document.addProperty("token", made.token());
+                }
+                document.add("warnings", JsonOutput.strings(made.warnings()));
+                environment.out().json(document);
+                return;
+            }
+            environment.out().line(out == null ? made.token() : made.info().id());
+            made.warnings().forEach(environment::say);
+        }
+
+        private static void write(Path out, String token) {
+            try {
+                if (out.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                    Files.createFile(
+                            out, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                } else {
+                    Files.createFile(out);
+                }
+                Files.writeString(out, token + "\n", StandardCharsets.UTF_8);
+            } catch (FileAlreadyExistsException e) {
+                throw new UsageError("--out " + out + ": there is such a file");
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write " + out + ": " + e.getMessage(), e);
+            }
+        }
+
+        /** Before anything is made that would get lost. */
+        void check() {
+            Path out = file;
+            if (out != null && Files.exists(out)) {
+                throw new UsageError("--out " + out + ": there is such a file");
+            }
+        }
+    }
+
+    /** {@code tagbahn token bootstrap}. */
+    @Command(
+            name = "bootstrap",
+            description = {
+                "Makes a token that may do everything, for the first operator of a cluster, and hands it to the node that"
+                        + " runs, or will run, on a data directory of this machine.",
+                "",
+                "It needs no token: it is for whoever may write to that directory. The node takes it in within a second,"
+                        + " or when it starts, and tells the others."
+            },
+            footer = {"", "Example:", "  tagbahn token bootstrap --data-dir /var/lib/tagbahn --out operator"})
+    public static final class Bootstrap implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description = "Of any node of the cluster. Default: as 'tagbahn serve' has it.")
+        private @Nullable String dataDirectory;
+
+        @Option(names = "--config", paramLabel = "FILE", description = "The node's settings, which name its directory.")
+        private @Nullable Path config;
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "DURATION",
+                description = "How long it holds. Default: until it is revoked.")
+        private @Nullable Duration ttl;
+
+        @Mixin
+        private Destination destination = new Destination();
+
+        public Bootstrap(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            destination.check();
+            Map<String, String> options = new HashMap<>();
+            if (dataDirectory != null) {
+                options.put(NodeSettings.DATA_DIRECTORY, dataDirectory);
+            }
+            NodeConfig node = NodeSettings.read(config, List.of(), options, environment);
+            Token.Made made = Token.bootstrap(Optional.ofNullable(ttl), Instant.now(), new SecureRandom());
+            try {
+                TokenInbox.of(node.dataDirectory()).put(made.token());
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "cannot hand a token to the node on " + node.dataDirectory() + ": " + e, e);
+            }
+            destination.tell(made.told(List.of()), environment);
+            environment.say("it holds within a second where a node runs on " + node.dataDirectory()
+                    + ", otherwise when one starts there");
+            return ExitCode.DONE;
+        }
+    }
+
+    /** {@code tagbahn token create}. */
+    @Command(
+            name = "create",
+            description = {
+                "Makes a token, prints it, and keeps nothing but its hash: it can't be shown again.",
+                "",
+                "Limits of one kind are alternatives. Names are limited where names are given, tags where tag prefixes or"
+                        + " concepts are given."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  tagbahn token create --scope read",
+                "  tagbahn token create --scope read,register --name orders --concept http://example.org/shop#Order"
+            })
+    public static final class Create implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Option(
+                names = "--scope",
+                paramLabel = "SCOPE",
+                split = ",",
+                required = true,
+                description = "read, register, operate, ontology; several with commas between.")
+        private List<String> scopes = new ArrayList<>();
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "A service name that it is limited to. Repeatable.")
+        private List<String> names = new ArrayList<>();
+
+        @Option(
+                names = "--name-prefix",
+                paramLabel = "PREFIX",
+                description = "A beginning of service names that it is limited to. Repeatable.")
+        private List<String> namePrefixes = new ArrayList<>();
+
+        @Option(
+                names = "--tag-prefix",
+                paramLabel = "PREFIX",
+                description = "A beginning of tags that it is limited to; of a statement, of its subject. Repeatable.")
+        private List<String> tagPrefixes = new ArrayList<>();
+
+        @Option(
+                names = "--concept",
+                paramLabel = "IRI",
+                description = "A concept that it is limited to, with all that lies under it. Repeatable.")
+        private List<String> concepts = new ArrayList<>();
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "DURATION",
+                description = "How long it holds. Default: until it is revoked.")
+        private @Nullable Duration ttl;
+
+        @Option(names = "--note", paramLabel = "TEXT", description = "What it is for.")
+        private @Nullable String note;
+
+        @Mixin
+        private RegistryOptions registry = new RegistryOptions();
+
+        @Mixin
+        private Destination destination = new Destination();
+
+        public Create(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            destination.check();
+            TokenRequest request = new TokenRequest(
+                    scopes(),
+                    new TokenLimits(
+                            names,
+                            namePrefixes,
+                            tagPrefixes,
+                            concepts.stream().map(OntologyCommand.Part::iri).toList()),
+                    Optional.ofNullable(ttl),
+                    Optional.ofNullable(note));
+            try (RegistryClient client = registry.connect(environment)) {
+                destination.tell(client.tokens().create(request), environment);
+            }
+            return ExitCode.DONE;
+        }
+
+        private Set<Scope> scopes() {
+            Set<Scope> all = EnumSet.noneOf(Scope.class);
+            for (String text : scopes) {
+                try {
+                    all.add(Scope.valueOf(text.strip().toUpperCase(Locale.ROOT)));
+                } catch (IllegalArgumentException e) {
+                    throw new UsageError("--scope '" + text + "': read, register, operate and ontology are legal");
+                }
+            }
+            return all;
+        }
+    }
+
+    /** {@code tagbahn token list}. */
+    @Command(
+            name = "list",
+            description =
+                    "Prints the tokens that are known, without their secrets; those that were revoked or ended lately"
+                            + " among them.",
+            footer = {"", "Example:", "  tagbahn token list --json"})
+    public static final class Listed implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Mixin
+        private RegistryOptions registry = new RegistryOptions();
+
+        @Mixin
+        private JsonOption json = new JsonOption();
+
+        public Listed(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            List<TokenInfo> all;
+            try (RegistryClient client = registry.connect(environment)) {
+                all = client.tokens().list();
+            }
+            if (json.isWanted()) {
+                JsonArray array = new JsonArray();
+                all.forEach(info -> array.add(json(info)));
+                environment.out().json(array);
+            } else {
+                List<List<String>> rows = new ArrayList<>();
+                all.forEach(info -> rows.add(row(info)));
+                Table.print(environment.out(), rows);
+            }
+            return all.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+        }
+
+        private static List<String> row(TokenInfo info) {
+            String state = info.revoked()
+                    .map(at -> "revoked " + at)
+                    .or(() -> info.expires().map(at -> "until " + at))
+                    .orElse("holds");
+            return List.of(
+                    info.id(),
+                    info.scopes().stream().map(Scope::toString).collect(Collectors.joining(",")),
+                    limits(info.limits()),
+                    state,
+                    "by " + info.createdBy(),
+                    info.note().orElse(""));
+        }
+
+        private static String limits(TokenLimits limits) {
+            List<String> parts = new ArrayList<>();
+            limits.names().forEach(name -> parts.add("name=" + name));
+            limits.namePrefixes().forEach(prefix -> parts.add("name=" + prefix + "*"));
+            limits.tagPrefixes().forEach(prefix -> parts.add("tag=" + prefix + "*"));
+            limits.concepts().forEach(concept -> parts.add("concept=" + concept.value()));
+            return parts.isEmpty() ? "everything" : String.join(" ", parts);
+        }
+    }
+
+    /** {@code tagbahn token revoke}. */
+    @Command(
+            name = "revoke",
+            description = "Revokes a token: nodes refuse it within a second or so.",
+            footer = {"", "Example:", "  tagbahn token revoke k3v7q2mwab"})
+    public static final class Revoke implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Parameters(paramLabel = "ID", description = "The token's id, as 'token list' prints it; or the token itself.")
+        private String id = "";
+
+        @Mixin
+        private RegistryOptions registry = new RegistryOptions();
+
+        @Mixin
+        private JsonOption json = new JsonOption();
+
+        public Revoke(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            String revoked = TokenText.read(id).map(TokenText::id).orElse(id);
+            List<String> missing;
+            try (RegistryClient client = registry.connect(environment)) {
+                RegistryTokens tokens = client.tokens();
+                missing = tokens.revoke(revoked);
+            }
+            if (json.isWanted()) {
+                JsonObject document = new JsonObject();
+                document.addProperty("id", revoked);
+                document.addProperty("revoked", true);
+                document.add("notTold", JsonOutput.strings(missing));
+                environment.out().json(document);
+            } else {
+                environment.out().line(revoked + ", revoked");
+            }
+            if (!missing.isEmpty()) {
+                environment.say("these nodes could not be told at once, and refuse it when they have heard of it: "
+                        + String.join(", ", missing));
+            }
+            return ExitCode.DONE;
+        }
+    }
+}

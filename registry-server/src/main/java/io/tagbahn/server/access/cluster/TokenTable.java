@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.access.cluster;
+
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Signal;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.server.access.TokenSet;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.TokenPage;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The tokens that this node knows: any thread reads them through one reference, and what is new is kept on disk. */
+public final class TokenTable {
+
+    private static final Logger log = LoggerFactory.getLogger(TokenTable.class);
+
+    /** Tokens of one page between nodes. */
+    private static final int PAGE_MAX = 1_000;
+
+    private final TokenStore store;
+    private final int most;
+    private final InstantSource clock;
+    private volatile TokenSet present;
+
+    /** @param most that are known; more are refused */
+    public TokenTable(TokenStore store, int most, InstantSource clock) {
+        this.store = store;
+        this.most = most;
+        this.clock = clock;
+        this.present = TokenSet.EMPTY.with(store.load()).without(clock.instant());
+    }
+
+    public TokenSet present() {
+        return present;
+    }
+
+    /**
+     * Takes in tokens that are new or revoked: they hold at once, and are kept for good when the stage completes.
+     *
+     * @return fails with {@link Overloaded} where there would be too many
+     */
+    public CompletionStage<Void> take(Collection<Token> tokens) {
+        TokenSet next;
+        synchronized (this) {
+            Instant now = clock.instant();
+            TokenSet before = present;
+            next = before.with(tokens.stream()
+                            .filter(token -> !TokenSet.isForgettable(token, now))
+                            .toList())
+                    .without(now);
+            if (next.size() > most && next.size() > before.size()) {
+                return CompletableFuture.failedFuture(new Overloaded(
+                        "this node knows " + before.size() + " tokens, and " + most + " are the most (access.tokens)",
+                        Signal.STOP,
+                        Optional.empty()));
+            }
+            if (next == before) {
+                return CompletableFuture.completedFuture(null);
+            }
+            present = next;
+            for (Token token : tokens) {
+                if (!before.token(token.id()).equals(next.token(token.id()))) {
+                    log.info(
+                            "{} is {}; {} are known now",
+                            token,
+                            token.info().revoked().isPresent() ? "revoked" : "known",
+                            next.size());
+                }
+            }
+        }
+        return store.keep(List.copyOf(next.all()));
+    }
+
+    public TokenPage page(ReplicaStatus node, String digest, String after) {
+        TokenSet set = present;
+        if (set.digest().equals(digest)) {
+            return new TokenPage(node, set.digest(), List.of(), false);
+        }
+        List<Token> page = set.after(after, PAGE_MAX + 1);
+        boolean more = page.size() > PAGE_MAX;
+        return new TokenPage(
+                node,
+                set.digest(),
+                page.stream().limit(PAGE_MAX).map(TokenLine::of).toList(),
+                more);
+    }
+}

@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.store.InstanceView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One question for entries, asked of their owners: one call to each node that is needed, the nearest owner of each entry
+ * first; of hot entries, any.
+ *
+ * <p>Where nodes are preferred, their answers come before those of nearer ones. An owner that fails, does not answer in
+ * the usual time or does not hold all of an entry is helped by the next one of the entry. The question ends when each
+ * entry has an answer or no owner left, and at its deadline in any case.
+ */
+public final class HedgedLookup {
+
+    private final List<String> entries;
+    private final Set<String> preferred;
+    private final List<Asked> asked;
+    private final Map<String, Near> known = new HashMap<>();
+    private final ClusterView view;
+    private final Replicas peers;
+    private final Scheduler timer;
+    private final HedgeDelay times;
+    private final HotKeys hot;
+    private final LongSupplier ticker;
+    private final long deadlineNanos;
+    private final CompletableFuture<LookupResult> answer = new CompletableFuture<>();
+    private final List<Scheduler.Scheduled> scheduled = new ArrayList<>();
+    private int open;
+    private boolean holding;
+
+    /** A node that can be asked; the lower its numbers, the sooner. */
+    private record Near(Replica replica, int usability, int distance) {}
+
+    private static final Comparator<Near> NEAREST = Comparator.comparingInt(near -> near.usability() + near.distance());
+
+    /** Whoever holds it here answers by itself; all others are as good as each other. */
+    private static final Comparator<Near> ANY =
+            Comparator.comparingInt(near -> near.usability() + Math.min(1, near.distance()));
+
+    private static final int NOT_PREFERRED = 10;
+    private static final int STALLED = 100;
+
+    /** How far one entry has come. */
+    private static final class Asked {
+        private final String entry;
+        private final boolean ownedHere;
+        private @Nullable List<Near> owners;
+        private int next;
+        private int pending;
+        private @Nullable List<InstanceView> found;
+        private @Nullable List<InstanceView> partial;
+        private @Nullable String by;
+        private boolean done;
+
+        Asked(String entry, boolean ownedHere) {
+            this.entry = entry;
+            this.ownedHere = ownedHere;
+        }
+    }
+
+    private HedgedLookup(
+            List<String> entries,
+            Set<String> preferred,
+            ClusterView view,
+            Replicas peers,
+            Scheduler timer,
+            HedgeDelay times,
+            HotKeys hot,
+            LongSupplier ticker,
+            long deadlineNanos) {
+        this.hot = hot;
+        this.entries = entries;
+        this.asked = new ArrayList<>(entries.size());
+        this.preferred = preferred;
+        this.view = view;
+        this.peers = peers;
+        this.timer = timer;
+        this.times = times;
+        this.ticker = ticker;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** @param preferred the nodes that are asked rather than others that are nearer */
+    public static CompletionStage<LookupResult> of(
+            List<String> entries,
+            Set<String> preferred,
+            ClusterView view,
+            Replicas peers,
+            Scheduler timer,
+            HedgeDelay times,
+            HotKeys hot,
+            LongSupplier ticker,
+            long deadlineNanos) {
+        HedgedLookup lookup =
+                new HedgedLookup(entries, preferred, view, peers, timer, times, hot, ticker, deadlineNanos);
+        lookup.start();
+        return lookup.answer;
+    }
+
+    private void start() {
+        for (String entry : entries) {
+            asked.add(new Asked(entry, preferred.isEmpty() && view.isOwnedHere(entry)));
+        }
+        List<Integer> all = new ArrayList<>(entries.size());
+        synchronized (this) {
+            open = entries.size();
+            for (int i = 0; i < entries.size(); i++) {
+                all.add(i);
+            }
+        }
+        ask(all);
+        synchronized (this) {
+            if (!answer.isDone()) {
+                scheduled.add(
+                        timer.after(Duration.ofNanos(Math.max(0, deadlineNanos - ticker.getAsLong())), this::conclude));
+            }
+        }
+        concludeIfDone();
+    }
+
+    /** The owner that is asked next; none where all have been. */
+    private @Nullable Replica next(Asked of) {
+        if (of.ownedHere && of.next == 0) {
+            of.next++;
+            return peers.self();
+        }
+        List<Near> owners = of.owners;
+        if (owners == null) {
+            owners = owners(of.entry);
+            of.owners = owners;
+        }
+        return of.next < owners.size() ? owners.get(of.next++).replica() : null;
+    }
+
+    /** The owners of an entry in the order in which they are asked. This node comes first, where nobody is preferred. */
+    private List<Near> owners(String entry) {
+        List<Near> owners = new ArrayList<>();
+        for (String owner : view.owners(entry)) {
+            Near near = known.get(owner);
+            if (near == null) {
+                Optional<Replica> replica = peers.get(owner, view);
+                if (replica.isEmpty()) {
+                    continue;
+                }
+                near = new Near(replica.get(), usability(replica.get()), view.distance(owner));
+                known.put(owner, near);
+            }
+            owners.add(near);
+        }
+        if (owners.size() > 1 && hot.isHot(entry, ticker.getAsLong())) {
+            Collections.rotate(owners, hot.turn() % owners.size());
+            owners.sort(ANY);
+        } else {
+            owners.sort(NEAREST);
+        }
+        return owners;
+    }
+
+    private int usability(Replica owner) {
+        return (owner.isStalled() ? STALLED : 0)
+                + (preferred.isEmpty() || preferred.contains(owner.id()) ? 0 : NOT_PREFERRED);
+    }
+
+    /** Asks the next owner of each of these entries, one call for each node. */
+    private void ask(List<Integer> places) {
+        Map<Replica, List<Integer>> byNode = new LinkedHashMap<>();
+        synchronized (this) {
+            for (int place : places) {
+                Asked of = asked.get(place);
+                if (of.done) {
+                    continue;
+                }
+                Replica owner = next(of);
+                if (owner != null) {
+                    byNode.computeIfAbsent(owner, node -> new ArrayList<>(places.size()))
+                            .add(place);
+                    of.pending++;
+                } else if (of.pending == 0) {
+                    done(of);
+                }
+            }
+        }
+        byNode.forEach(this::call);
+    }
+
+    private void call(Replica node, List<Integer> places) {
+        List<String> question = new ArrayList<>(places.size());
+        places.forEach(place -> question.add(entries.get(place)));
+        long begunNanos = ticker.getAsLong();
+        CompletionStage<LookupResponse<InstanceView>> call = node.lookup(question, deadlineNanos);
+        Optional<Scheduler.Scheduled> hedge = Optional.empty();
+        if (view.replicas() > 1 && !call.toCompletableFuture().isDone()) {
+            hedge = Optional.of(timer.after(times.hedge(), () -> ask(places)));
+            synchronized (this) {
+                scheduled.add(hedge.get());
+            }
+        }
+        Optional<Scheduler.Scheduled> waiting = hedge;
+        call.whenComplete((looked, error) -> {
+            waiting.ifPresent(Scheduler.Scheduled::cancel);
+            if (error == null) {
+                if (!node.id().equals(view.self())) {
+                    times.add(ticker.getAsLong() - begunNanos);
+                }
+                take(node.id(), places, looked);
+            } else {
+                fail(places);
+            }
+            concludeIfDone();
+        });
+    }
+
+    private void take(String node, List<Integer> places, LookupResponse<InstanceView> looked) {
+        List<Integer> again = new ArrayList<>();
+        synchronized (this) {
+            holding |= looked.node().holding();
+            for (int i = 0; i < places.size(); i++) {
+                Asked of = asked.get(places.get(i));
+                of.pending--;
+                if (of.done || i >= looked.found().size()) {
+                    continue;
+                }
+                LookupResponse.Found<InstanceView> found = looked.found().get(i);
+                if (found.whole()) {
+                    of.found = found.peers();
+                    of.by = node;
+                    done(of);
+                } else {
+                    of.partial = united(of.partial, found.peers());
+                    again.add(places.get(i));
+                }
+            }
+        }
+        ask(again);
+    }
+
+    /** What owners that hold a part know between them; each instance once. */
+    static List<InstanceView> united(@Nullable List<InstanceView> some, List<InstanceView> more) {
+        if (some == null) {
+            return more;
+        }
+        List<InstanceView> united = new ArrayList<>(some);
+        Set<InstanceId> known = new HashSet<>();
+        some.forEach(peer -> known.add(peer.instance().id()));
+        for (InstanceView peer : more) {
+            if (known.add(peer.instance().id())) {
+                united.add(peer);
+            }
+        }
+        return united;
+    }
+
+    private void fail(List<Integer> places) {
+        synchronized (this) {
+            places.forEach(place -> asked.get(place).pending--);
+        }
+        ask(places);
+    }
+
+    private void done(Asked of) {
+        of.done = true;
+        open--;
+    }
+
+    private void concludeIfDone() {
+        boolean done;
+        synchronized (this) {
+            done = open == 0;
+        }
+        if (done) {
+            conclude();
+        }
+    }
+
+    private void conclude() {
+        LookupResult found;
+        synchronized (this) {
+            scheduled.forEach(Scheduler.Scheduled::cancel);
+            scheduled.clear();
+            List<List<InstanceView>> all = new ArrayList<>(asked.size());
+            Set<String> by = new HashSet<>();
+            boolean degraded = holding;
+            boolean answered = asked.isEmpty();
+            for (Asked of : asked) {
+                List<InstanceView> whole = of.found;
+                List<InstanceView> part = of.partial;
+                degraded |= whole == null;
+                answered |= whole != null;
+                if (of.by != null) {
+                    by.add(of.by);
+                }
+                all.add(whole != null ? whole : part != null ? part : List.of());
+            }
+            found = new LookupResult(all, degraded, answered, Set.copyOf(by));
+        }
+        answer.complete(found);
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.store.Buckets;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.RegistrationStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A page of the records that this node answers for, where several nodes are asked for all that there are.
+ *
+ * <p>It ends where it is full, or where enough was looked at: writes wait meanwhile. One record always fits.
+ */
+public final class RecordPage {
+
+    /** Records of one page, whatever is asked for. */
+    static final int RECORDS_MAX = 1_000;
+    /** Instances looked at for one page, wanted or not. */
+    private static final int LOOKS_MAX = 5_000;
+
+    private final String self;
+    private final ClusterView view;
+    private final Set<String> among;
+    private final int limit;
+    private final int bytesMax;
+    private final List<Change> records = new ArrayList<>();
+    private Optional<InstanceId> last = Optional.empty();
+    private long bytes;
+    private int looks;
+    private boolean full;
+
+    /**
+     * @param among the nodes that are asked
+     * @param bytesMax of all records in one message
+     */
+    public RecordPage(String self, ClusterView view, Set<String> among, int limit, int bytesMax) {
+        this.self = self;
+        this.view = view;
+        this.among = among;
+        this.limit = Math.max(1, Math.min(RECORDS_MAX, limit));
+        this.bytesMax = bytesMax;
+    }
+
+    public CopyPage from(ScanCursor place, ReplicaStatus node, RegistrationStore store, Now now) {
+        last = place.after();
+        for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
+            store.visitHeld(bucket, last, now, this::take);
+            if (full) {
+                return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
+            }
+            last = Optional.empty();
+            looks++;
+        }
+        return new CopyPage(node, records, Optional.empty());
+    }
+
+    private boolean take(InstanceSnapshot held) {
+        full = records.size() >= limit || looks >= LOOKS_MAX;
+        if (!full && held.home() && answersFor(held.id())) {
+            Change.RecordCopy record = ExpectedCopies.record(held);
+            long more = BatchLimits.bytesOf(record);
+            full = !records.isEmpty() && bytes + more > bytesMax;
+            if (!full) {
+                bytes += more;
+                records.add(record);
+            }
+        }
+        if (!full) {
+            looks++;
+            last = Optional.of(held.id());
+        }
+        return !full;
+    }
+
+    private boolean answersFor(InstanceId id) {
+        for (String home : view.homes(id)) {
+            if (among.contains(home)) {
+                return home.equals(self);
+            }
+        }
+        return false;
+    }
+}

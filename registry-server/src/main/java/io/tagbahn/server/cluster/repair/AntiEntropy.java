@@ -1,0 +1,407 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.repair;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.ApplyOutcome;
+import io.tagbahn.server.protocol.ApplyResponse;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.Digests;
+import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.replication.RepairPlan;
+import io.tagbahn.server.store.Buckets;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.RegistrationStore;
+import io.tagbahn.server.store.Tombstone;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A round in which this node sees to it that all nodes hold what they should of the instances that it is a home of.
+ *
+ * <p>It compares hashes by bucket with each node, and asks for particulars of buckets that differ. What a node lacks it
+ * is sent; what it knows better is fetched; what this node knows nothing of is asked of its other homes, and taken out
+ * where none of them knows it. Records of which this node is no home any more go to their homes first, then from here.
+ */
+public final class AntiEntropy {
+
+    private static final Duration ROUND_DEADLINE = Duration.ofSeconds(10);
+    private static final int PER_NODE_MAX = 5_000;
+
+    private static final Logger log = LoggerFactory.getLogger(AntiEntropy.class);
+
+    private final Ownership state;
+    private final LocalStore replica;
+    private final Replicas peers;
+    private final CopyTransfer copying;
+    private final LongSupplier ticker;
+    private final AtomicInteger rounds = new AtomicInteger();
+
+    public AntiEntropy(Ownership state, LocalStore replica, Replicas peers, CopyTransfer copying, LongSupplier ticker) {
+        this.state = state;
+        this.replica = replica;
+        this.peers = peers;
+        this.copying = copying;
+        this.ticker = ticker;
+    }
+
+    /** What this node holds, and what follows from it for the others. */
+    private static final class Survey {
+        private final Map<String, long[]> digests = new HashMap<>();
+        private final List<InstanceSnapshot> misplaced = new ArrayList<>();
+        /** Posted under entries that this node doesn't own: by messages that came after a change of the ring. */
+        private final List<InstanceId> strays = new ArrayList<>();
+
+        long[] digest(String node) {
+            return digests.computeIfAbsent(node, unused -> new long[Buckets.COUNT]);
+        }
+
+        /** Held without a record, although this node is a home of theirs. */
+        private final List<InstanceDigest> doubted = new ArrayList<>();
+    }
+
+    /**
+     * Completes when the round is over, with how many instances were sent or taken out anywhere.
+     *
+     * <p>Each time the first homes compare, and then those of another rank: a first home may not reach a node that
+     * others do.
+     */
+    CompletionStage<Integer> round() {
+        int other = 1 + rounds.getAndIncrement() % (ClusterView.HOMES - 1);
+        return round(0).thenCompose(first -> round(other).thenApply(second -> first + second));
+    }
+
+    private CompletionStage<Integer> round(int rank) {
+        ClusterView view = state.view();
+        if (view.isAlone() || !state.isFilled() || !view.isStable()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        long deadlineNanos = ticker.getAsLong() + ROUND_DEADLINE.toNanos();
+        ExpectedCopies shares = view.shares();
+        Digests digests = view.digests();
+        Survey survey = new Survey();
+        String self = view.self();
+        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+                    digests.refresh(store, bucket, now);
+                    for (String node : view.reachable().keySet()) {
+                        survey.digest(node)[bucket] = digests.expected(node, rank, bucket);
+                    }
+                    if (digests.hasMisplaced(bucket)) {
+                        store.held(bucket, Optional.empty(), now).forEach(held -> survey(survey, view, rank, held));
+                    }
+                    for (Tombstone gone : tombstones(store, shares, self, rank, bucket, now)) {
+                        for (String home : shares.expected(gone)) {
+                            survey.digest(home)[bucket] += ExpectedCopies.inBucket(ExpectedCopies.holding(gone));
+                        }
+                    }
+                })
+                .thenCompose(done -> {
+                    List<CompletionStage<Integer>> repairs = new ArrayList<>();
+                    for (String node : view.reachable().keySet()) {
+                        Optional<Replica> peer = peers.get(node, view);
+                        if (!node.equals(self)
+                                && peer.isPresent()
+                                && !peer.get().isStalled()) {
+                            long[] digest = survey.digest(node);
+                            repairs.add(compare(view, shares, rank, peer.get(), digest, deadlineNanos));
+                        }
+                    }
+                    repairs.add(resolve(view, self, survey.doubted, deadlineNanos));
+                    repairs.add(moveHome(view, survey.misplaced, deadlineNanos));
+                    repairs.add(replica.write(deadlineNanos, (store, now) -> {
+                        survey.strays.forEach(id -> store.releasePosted(id, now));
+                        return survey.strays.size();
+                    }));
+                    return sum(repairs);
+                });
+    }
+
+    private static void survey(Survey survey, ClusterView view, int rank, InstanceSnapshot held) {
+        if (rank == 0 && !held.posted().stream().allMatch(view::ownsForWrites)) {
+            survey.strays.add(held.id());
+        }
+        boolean first = view.shares().isHome(view.self(), rank, held.id());
+        if (first && !held.home() && survey.doubted.size() < PER_NODE_MAX) {
+            survey.doubted.add(new InstanceDigest(held.id(), held.generation(), InstanceDigest.Kind.POSTINGS, 0));
+        } else if (rank == 0
+                && held.home()
+                && !view.futureHomes(held.id()).contains(view.self())
+                && survey.misplaced.size() < PER_NODE_MAX) {
+            survey.misplaced.add(held);
+        }
+    }
+
+    /** The deregistrations that this node compares, as the home of this rank. */
+    private static List<Tombstone> tombstones(
+            RegistrationStore store, ExpectedCopies shares, String self, int rank, int bucket, Now now) {
+        List<Tombstone> gone = store.gone(bucket, now);
+        gone.removeIf(tombstone -> tombstone.ended() || !shares.isHome(self, rank, tombstone.id()));
+        return gone;
+    }
+
+    private static CompletionStage<Integer> sum(List<CompletionStage<Integer>> parts) {
+        int[] sum = new int[1];
+        List<CompletionStage<?>> counted = new ArrayList<>();
+        for (CompletionStage<Integer> part : parts) {
+            counted.add(part.whenComplete((count, error) -> {
+                if (error == null) {
+                    synchronized (sum) {
+                        sum[0] += count;
+                    }
+                } else {
+                    log.debug("a repair ended early: {}", error.toString());
+                }
+            }));
+        }
+        return Futures.all(counted).thenApply(done -> {
+            synchronized (sum) {
+                return sum[0];
+            }
+        });
+    }
+
+    private CompletionStage<Integer> compare(
+            ClusterView view, ExpectedCopies shares, int rank, Replica peer, long[] digest, long deadlineNanos) {
+        return peer.compare(view.self(), rank, digest, deadlineNanos).thenCompose(compared -> {
+            if (compared.buckets().isEmpty() || compared.node().ring() != view.hash()) {
+                return CompletableFuture.completedFuture(0);
+            }
+            return plan(view.digests(), rank, peer, compared, deadlineNanos)
+                    .thenCompose(repair -> carryOut(view, shares, peer, repair, deadlineNanos));
+        });
+    }
+
+    private CompletionStage<RepairPlan> plan(
+            Digests digests, int rank, Replica peer, CompareResponse compared, long deadlineNanos) {
+        ExpectedCopies shares = digests.shares();
+        List<InstanceDigest> expected = new ArrayList<>();
+        Set<Integer> different = Set.copyOf(compared.buckets());
+        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+                    if (different.contains(bucket)) {
+                        digests.refresh(store, bucket, now);
+                        expected.addAll(digests.expectedHoldings(peer.id(), rank, bucket));
+                        for (Tombstone gone :
+                                tombstones(store, shares, state.view().self(), rank, bucket, now)) {
+                            if (shares.isHome(peer.id(), gone.id())) {
+                                expected.add(ExpectedCopies.holding(gone));
+                            }
+                        }
+                    }
+                })
+                .thenApply(done -> RepairPlan.of(expected, compared.holdings(), PER_NODE_MAX));
+    }
+
+    private CompletionStage<Integer> carryOut(
+            ClusterView view, ExpectedCopies shares, Replica peer, RepairPlan repair, long deadlineNanos) {
+        return fetch(view, peer, repair.fetch(), deadlineNanos)
+                .thenCompose(fetched -> sendRecords(shares, peer, repair.send(), deadlineNanos))
+                .thenCombine(resolve(view, peer.id(), repair.doubted(), deadlineNanos), Integer::sum);
+    }
+
+    /** Takes over what a node knows of instances. */
+    private CompletionStage<Void> fetch(ClusterView view, Replica peer, List<InstanceId> ids, long deadlineNanos) {
+        return copying.fetch(peer, view.self(), ids, deadlineNanos, copies -> takeOver(copies, deadlineNanos));
+    }
+
+    private CompletionStage<Void> takeOver(CopyPage copies, long deadlineNanos) {
+        return replica.take(copies.changes(), deadlineNanos).thenAccept(taken -> {});
+    }
+
+    /** What a node lacks of instances, worked out as it is sent. */
+    private CompletionStage<Integer> sendRecords(
+            ExpectedCopies shares, Replica peer, List<InstanceId> ids, long deadlineNanos) {
+        if (ids.isEmpty()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        return replica.write(deadlineNanos, (store, now) -> batch(shares, peer.id(), ids, store, now))
+                .thenCompose(batch -> send(peer, batch.changes(), deadlineNanos)
+                        .thenCompose(
+                                count -> sendRecords(shares, peer, ids.subList(batch.of(), ids.size()), deadlineNanos)
+                                        .thenApply(more -> count + more)));
+    }
+
+    /**
+     * What is sent at a time.
+     *
+     * @param of how many instances
+     */
+    private record Batch(List<Change> changes, int of) {}
+
+    private Batch batch(ExpectedCopies shares, String node, List<InstanceId> ids, RegistrationStore store, Now now) {
+        List<Change> changes = new ArrayList<>();
+        long bytes = 0;
+        int of = 0;
+        while (of < ids.size() && changes.size() < CopyTransfer.CHANGES_MAX && bytes < copying.bytesMax()) {
+            InstanceId id = ids.get(of++);
+            Optional<Change> change = store.held(id, now)
+                    .filter(InstanceSnapshot::home)
+                    .map(held -> shares.shareOf(node, held))
+                    .or(() -> store.deregistered(id, now).map(Tombstone::removal));
+            bytes += change.map(BatchLimits::bytesOf).orElse(0L);
+            change.ifPresent(changes::add);
+        }
+        return new Batch(changes, of);
+    }
+
+    private CompletionStage<Integer> send(Replica peer, List<Change> changes, long deadlineNanos) {
+        return copying.send(peer, changes, deadlineNanos, (sent, applied) -> heed(sent, applied, deadlineNanos));
+    }
+
+    /** An instance that was deregistered elsewhere is gone here too. */
+    private CompletionStage<Void> heed(List<Change> sent, ApplyResponse applied, long deadlineNanos) {
+        List<Change> gone = new ArrayList<>();
+        for (int i = 0; i < Math.min(sent.size(), applied.outcomes().size()); i++) {
+            ApplyOutcome outcome = applied.outcomes().get(i);
+            if (outcome.kind() == ApplyOutcome.Kind.GONE) {
+                gone.add(new Change.Removal(sent.get(i).id(), outcome.generation(), false));
+            }
+        }
+        if (gone.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return replica.write(deadlineNanos, (store, now) -> {
+            gone.forEach(removal -> store.apply(removal, now));
+            return null;
+        });
+    }
+
+    // ------------------------------------------------------------ what the first home knows nothing of
+
+    /** Asks the homes for instances of which a node holds something and this node no record. */
+    private CompletionStage<Integer> resolve(
+            ClusterView view, String holder, List<InstanceDigest> doubted, long deadlineNanos) {
+        if (doubted.isEmpty()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
+        for (InstanceDigest holding : doubted) {
+            Set<String> homes = new LinkedHashSet<>(view.futureHomes(holding.id()));
+            homes.add(holder);
+            homes.remove(view.self());
+            homes.forEach(home ->
+                    byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(holding.id()));
+        }
+        Set<String> silent = new HashSet<>();
+        List<CompletionStage<?>> asked = new ArrayList<>();
+        byHome.forEach((home, ids) -> {
+            CompletionStage<Void> fetched = peers.get(home, view)
+                    .<CompletionStage<Void>>map(peer -> fetch(view, peer, ids, deadlineNanos))
+                    .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(home + " is gone")));
+            asked.add(fetched.whenComplete((done, error) -> {
+                if (error != null) {
+                    synchronized (silent) {
+                        silent.add(home);
+                    }
+                }
+            }));
+        });
+        return Futures.all(asked).thenCompose(done -> {
+            Set<String> unheard;
+            synchronized (silent) {
+                unheard = Set.copyOf(silent);
+            }
+            return drop(view, holder, doubted, unheard, deadlineNanos);
+        });
+    }
+
+    private CompletionStage<Integer> drop(
+            ClusterView view, String holder, List<InstanceDigest> doubted, Set<String> silent, long deadlineNanos) {
+        ExpectedCopies shares = state.view().shares();
+        return replica.write(deadlineNanos, (store, now) -> {
+                    List<Change> removals = new ArrayList<>();
+                    for (InstanceDigest holding : doubted) {
+                        Optional<Tombstone> deregistered = store.deregistered(holding.id(), now);
+                        if (deregistered.isPresent() && deregistered.get().generation() >= holding.generation()) {
+                            removals.add(deregistered.get().removal());
+                            continue;
+                        }
+                        Optional<InstanceSnapshot> record =
+                                store.held(holding.id(), now).filter(InstanceSnapshot::home);
+                        if (record.isPresent()) {
+                            // A newer one, of which the holder should hold nothing any more.
+                            removals.add(shares.shareOf(holder, record.get()));
+                        } else if (isDenied(view.futureHomes(holding.id()), silent)) {
+                            removals.add(new Change.Removal(holding.id(), holding.generation(), true));
+                        }
+                    }
+                    return removals;
+                })
+                .thenCompose(removals -> peers.get(holder, view)
+                        .map(peer -> send(peer, removals, deadlineNanos))
+                        .orElseGet(() -> CompletableFuture.completedFuture(0)));
+    }
+
+    /** Whether a majority of the homes has answered, this node among them. */
+    private static boolean isDenied(Collection<String> homes, Set<String> silent) {
+        long answered = homes.stream().filter(home -> !silent.contains(home)).count();
+        return answered > homes.size() / 2;
+    }
+
+    // ------------------------------------------------------------ records that belong elsewhere
+
+    private static void count(List<Change> told, ApplyResponse applied, Map<InstanceId, Integer> taken) {
+        synchronized (taken) {
+            for (int i = 0; i < applied.outcomes().size(); i++) {
+                if (applied.outcomes().get(i).kind() != ApplyOutcome.Kind.REFUSED) {
+                    taken.merge(told.get(i).id(), 1, Integer::sum);
+                }
+            }
+        }
+    }
+
+    private CompletionStage<Integer> moveHome(ClusterView view, List<InstanceSnapshot> misplaced, long deadlineNanos) {
+        Map<String, List<Change>> byHome = new LinkedHashMap<>();
+        for (InstanceSnapshot held : misplaced) {
+            for (String home : view.futureHomes(held.id())) {
+                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(ExpectedCopies.record(held));
+            }
+        }
+        Map<InstanceId, Integer> taken = new HashMap<>();
+        List<CompletionStage<?>> sent = new ArrayList<>();
+        byHome.forEach((home, changes) -> peers.get(home, view)
+                .ifPresent(peer -> sent.add(copying.send(peer, changes, deadlineNanos, (told, applied) -> {
+                    count(told, applied, taken);
+                    return CompletableFuture.completedFuture(null);
+                }))));
+        return Futures.all(sent)
+                .thenCompose(done -> replica.write(deadlineNanos, (store, now) -> {
+                    int moved = 0;
+                    synchronized (taken) {
+                        for (InstanceSnapshot held : misplaced) {
+                            if (taken.getOrDefault(held.id(), 0)
+                                    > view.futureHomes(held.id()).size() / 2) {
+                                store.releaseHome(new LeaseRef(held.id(), held.generation()), now);
+                                moved++;
+                            }
+                        }
+                    }
+                    return moved;
+                }));
+    }
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.repair;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.store.Buckets;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.RegistrationStore;
+import io.tagbahn.server.store.Tombstone;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is held here, as another node should hold it, in messages of bounded size that cost bounded work each.
+ *
+ * <p>A page ends where the next copy wouldn't fit, or where enough was looked at: writes wait meanwhile. One copy
+ * always fits.
+ */
+public final class CopyPages {
+
+    private static final int COPIES_MAX = 1_000;
+    /** Entries looked at for one page, wanted or not: each costs a look at the ring. */
+    private static final int LOOKS_MAX = 10_000;
+
+    private final Asked asked;
+    private final RegistrationStore store;
+    private final Now now;
+    private final List<Change> changes = new ArrayList<>();
+    private long bytes;
+    private int looks;
+
+    /**
+     * What is asked for.
+     *
+     * @param self the node that answers
+     * @param asker the node that should hold it
+     * @param bytesMax of all copies in one message
+     */
+    public record Asked(
+            String self, String asker, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
+
+        private Optional<Change> copy(InstanceSnapshot held) {
+            boolean home = held.home() && view.homes(held.id()).contains(self);
+            return shares.copyFor(asker, held, home, view::ownsForWrites);
+        }
+    }
+
+    private CopyPages(Asked asked, RegistrationStore store, Now now) {
+        this.asked = asked;
+        this.store = store;
+        this.now = now;
+    }
+
+    /** All that the asker should hold, from a place on. */
+    public static CopyPage page(Asked asked, ScanCursor from, RegistrationStore store, Now now) {
+        return new CopyPages(asked, store, now).from(from);
+    }
+
+    /** What the asker should hold of these; where the answer ends early, it says behind which of them. */
+    public static CopyPage of(Asked asked, List<InstanceId> ids, RegistrationStore store, Now now) {
+        return new CopyPages(asked, store, now).of(ids);
+    }
+
+    private CopyPage from(ScanCursor place) {
+        Optional<InstanceId> after = place.after();
+        for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
+            if (isFull()) {
+                return answer(Optional.of(new ScanCursor(bucket, after)));
+            }
+            Optional<ScanCursor> stop = bucket(bucket, after);
+            if (stop.isPresent()) {
+                return answer(stop);
+            }
+            after = Optional.empty();
+        }
+        return answer(Optional.empty());
+    }
+
+    /** Where it stopped in this bucket, if it did. */
+    private Optional<ScanCursor> bucket(int bucket, Optional<InstanceId> after) {
+        int before = changes.size();
+        looks++;
+        if (after.isEmpty()) {
+            for (Tombstone gone : store.gone(bucket, now)) {
+                if (!gone.ended() && asked.shares().isHome(asked.self(), gone.id())) {
+                    add(gone.removal());
+                }
+            }
+        }
+        List<InstanceId> taken = new ArrayList<>();
+        boolean[] stopped = new boolean[1];
+        store.visitHeld(bucket, after, now, held -> {
+            boolean first = before == 0 && taken.isEmpty();
+            stopped[0] = !(first || !isFull()) || !take(asked.copy(held), first);
+            if (!stopped[0]) {
+                taken.add(held.id());
+                looks += 1 + Math.max(held.entries().size(), held.posted().size());
+            }
+            return !stopped[0];
+        });
+        if (!stopped[0]) {
+            return Optional.empty();
+        }
+        if (taken.isEmpty() && after.isEmpty()) {
+            // Those that are gone come again with the bucket.
+            changes.subList(before, changes.size()).clear();
+        }
+        return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
+    }
+
+    private CopyPage of(List<InstanceId> ids) {
+        Optional<InstanceId> last = Optional.empty();
+        for (InstanceId id : ids) {
+            Optional<InstanceSnapshot> held = store.held(id, now);
+            Optional<Change> copy = held.isPresent()
+                    ? asked.copy(held.get())
+                    : store.deregistered(id, now).map(Tombstone::removal);
+            if (last.isPresent() && (isFull() || !take(copy, changes.isEmpty()))) {
+                return answer(last.map(behind -> new ScanCursor(Buckets.of(behind), Optional.of(behind))));
+            }
+            if (last.isEmpty()) {
+                take(copy, true);
+            }
+            looks += 1
+                    + held.map(here -> Math.max(
+                                    here.entries().size(), here.posted().size()))
+                            .orElse(0);
+            last = Optional.of(id);
+        }
+        return answer(Optional.empty());
+    }
+
+    private boolean isFull() {
+        return changes.size() >= COPIES_MAX || looks >= LOOKS_MAX || bytes >= asked.bytesMax();
+    }
+
+    /** Whether there was room for it, if there is any. */
+    private boolean take(Optional<Change> copy, boolean whateverItTakes) {
+        if (copy.isEmpty()) {
+            return true;
+        }
+        boolean fits = whateverItTakes || bytes + BatchLimits.bytesOf(copy.get()) <= asked.bytesMax();
+        if (fits) {
+            add(copy.get());
+        }
+        return fits;
+    }
+
+    private void add(Change change) {
+        changes.add(change);
+        bytes += BatchLimits.bytesOf(change);
+    }
+
+    private CopyPage answer(Optional<ScanCursor> next) {
+        return new CopyPage(asked.node(), changes, next);
+    }
+}

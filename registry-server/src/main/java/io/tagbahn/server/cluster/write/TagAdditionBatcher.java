@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.trace.Span;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/**
+ * Parts of a list of tags that are sent side by side: those that come while one is carried out become one addition.
+ *
+ * <p>Other nodes are told the whole record after each addition, so p parts one by one would cost p times the record.
+ */
+final class TagAdditionBatcher {
+
+    /** Parts that wait behind one addition; more are carried out by themselves. */
+    static final int WAITING_MAX = 256;
+
+    /** A part with more tags is worth its own messages. */
+    private static final int TAGS_MAX = 1_000;
+    /** A part that has less time left doesn't wait, nor does it cut the time of others short. */
+    private static final long LEFT_NANOS_MIN = Duration.ofMillis(500).toNanos();
+
+    private final Registrar registrar;
+    private final LongSupplier ticker;
+    /** Has a key for each addition under way. Guarded by this. */
+    private final Map<Whole, List<Part>> waiting = new HashMap<>();
+
+    /** How an addition is carried out. */
+    @FunctionalInterface
+    interface Registrar {
+        CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos);
+    }
+
+    /** What parts have in common. */
+    private record Whole(Instance instance, OptionalLong generation, Optional<Duration> lease) {}
+
+    private record Part(RegisterCommand command, long deadlineNanos, CompletableFuture<WriteResult> answer) {}
+
+    TagAdditionBatcher(Registrar registrar, LongSupplier ticker) {
+        this.ticker = ticker;
+        this.registrar = registrar;
+    }
+
+    /** Adds tags under a generation that the caller has chosen. */
+    CompletionStage<WriteResult> add(RegisterCommand command, long deadlineNanos) {
+        if (command.tags().size() > TAGS_MAX || deadlineNanos - ticker.getAsLong() < LEFT_NANOS_MIN) {
+            return registrar.register(command, deadlineNanos);
+        }
+        Whole whole = new Whole(command.instance(), command.generation(), command.lease());
+        Part part = new Part(command, deadlineNanos, new CompletableFuture<>());
+        List<Part> others;
+        synchronized (this) {
+            others = waiting.putIfAbsent(whole, new ArrayList<>());
+            if (others != null && others.size() < WAITING_MAX) {
+                others.add(part);
+                return Span.carried(part.answer());
+            }
+        }
+        CompletionStage<WriteResult> done = carryOut(List.of(part));
+        if (others == null) {
+            done.whenComplete((written, error) -> next(whole));
+        }
+        return part.answer();
+    }
+
+    private void next(Whole whole) {
+        List<Part> parts;
+        synchronized (this) {
+            parts = Objects.requireNonNull(waiting.remove(whole));
+            if (parts.isEmpty()) {
+                return;
+            }
+            waiting.put(whole, new ArrayList<>());
+        }
+        carryOut(parts).whenComplete((written, error) -> next(whole));
+    }
+
+    private CompletionStage<WriteResult> carryOut(List<Part> parts) {
+        return CompletableFuture.completedFuture(parts)
+                .thenCompose(this::register)
+                .whenComplete((written, error) -> {
+                    for (Part part : parts) {
+                        if (error == null) {
+                            part.answer().complete(written);
+                        } else if (parts.size() == 1 || !(Futures.cause(error) instanceof InvalidArgument)) {
+                            part.answer().completeExceptionally(error);
+                        } else {
+                            carryOut(List.of(part)); // the limit that was passed may be another part's
+                        }
+                    }
+                });
+    }
+
+    private CompletionStage<WriteResult> register(List<Part> parts) {
+        List<String> tags = new ArrayList<>();
+        long deadlineNanos = parts.get(0).deadlineNanos();
+        for (Part part : parts) {
+            tags.addAll(part.command().tags());
+            deadlineNanos += Math.min(0, part.deadlineNanos() - deadlineNanos);
+        }
+        return registrar.register(parts.get(0).command().withTags(tags), deadlineNanos);
+    }
+}

@@ -1,0 +1,306 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.repair.CopyTransfer;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.ApplyOutcome;
+import io.tagbahn.server.protocol.ApplyResponse;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.RegistrationStore;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/**
+ * The carrying out of changes across the cluster, by the node that took the call.
+ *
+ * <p>Two phases: one home decides, this node where it is one; then every other home and every owner of an entry that the
+ * instance has or had is told, in one message each. An answer is given when all that can be reached have it. What
+ * could not be told is sent again later, and found by comparison at the latest.
+ *
+ * <p>A node that joins doesn't know yet whom to tell: it takes no calls before it knows that all others see it.
+ */
+public final class WriteCoordinator {
+
+    private static final Duration AGAIN = Duration.ofSeconds(1);
+
+    private static final Duration UNTIL_SEEN = Duration.ofMillis(250);
+
+    /** How far ahead of this node's clock a generation is chosen; homes refuse what is further ahead. */
+    private static final Duration GENERATION_RAISED_MAX = RegistrationStore.GENERATION_AHEAD_MAX.minusMinutes(1);
+
+    private final LocalStore local;
+    private final Ownership state;
+    private final Replicas peers;
+    private final WriteFanOut telling;
+    private final RegistrationWrite registering;
+    private final TagAdditionBatcher additions;
+    private final HeartbeatBatcher renewals;
+    private final CopyTransfer copying;
+    private final Duration peerTimeout;
+    private final LongSupplier ticker;
+    private final InstantSource clock;
+
+    public WriteCoordinator(
+            LocalStore local,
+            Ownership state,
+            Replicas peers,
+            Hints hints,
+            CopyTransfer copying,
+            Duration peerTimeout,
+            Scheduler timer,
+            LongSupplier ticker,
+            InstantSource clock) {
+        this.local = local;
+        this.state = state;
+        this.peers = peers;
+        this.telling = new WriteFanOut(state::view, peers, hints, peerTimeout, ticker);
+        this.registering = new RegistrationWrite(peers, telling, this::decide);
+        this.additions = new TagAdditionBatcher(
+                (command, deadlineNanos) ->
+                        registering.register(state.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
+                ticker);
+        this.renewals = new HeartbeatBatcher(this::renew, timer, ticker);
+        this.copying = copying;
+        this.peerTimeout = peerTimeout;
+        this.ticker = ticker;
+        this.clock = clock;
+    }
+
+    /** Registers an instance, or changes its tags. */
+    public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
+        ClusterView view = state.view();
+        if (view.isAlone()) {
+            return local.register(command, deadlineNanos)
+                    .thenApply(granted -> new WriteResult(granted.generation(), granted.lease(), 1, 1));
+        }
+        if (view.isJoining(view.self())) {
+            return CompletableFuture.failedFuture(joining());
+        }
+        if (command.generation().isPresent()) {
+            return command.mode() == RegisterMode.ADD
+                    ? additions.add(command, deadlineNanos)
+                    : registering.register(view, command, deadlineNanos, RegistrationWrite.Raise.NEVER);
+        }
+        long nowMillis = clock.millis();
+        return registering.register(
+                view,
+                command.withGeneration(OptionalLong.of(nowMillis)),
+                deadlineNanos,
+                RegistrationWrite.Raise.upTo(nowMillis + GENERATION_RAISED_MAX.toMillis()));
+    }
+
+    /** Takes an instance out; done also where there is none. */
+    public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
+        ClusterView view = state.view();
+        if (view.isAlone()) {
+            return local.deregister(lease, deadlineNanos).thenAccept(done -> {});
+        }
+        if (view.isJoining(view.self())) {
+            return CompletableFuture.failedFuture(joining());
+        }
+        return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
+            // Whatever is there: the home that was asked had missed the present one.
+            boolean present = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
+            return present
+                    ? deregister(
+                            view,
+                            new LeaseRef(lease.instanceId(), ((StaleGeneration) Futures.cause(error)).current()),
+                            deadlineNanos)
+                    : CompletableFuture.failedFuture(error);
+        });
+    }
+
+    private CompletionStage<Void> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
+        return decide(view, new WriteRequest.Deregistration(lease), deadlineNanos)
+                .thenCompose(verdict -> {
+                    long generation = verdict.decided().generation();
+                    if (generation == 0) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return tellRemoval(
+                            view, verdict, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
+                });
+    }
+
+    private CompletionStage<Void> tellRemoval(
+            ClusterView view, PrimaryWrite.Verdict verdict, Change.Removal removal, long deadlineNanos) {
+        Map<String, Change> told = removals(view, removal, verdict.decided().removed());
+        Map<String, Change> others = new LinkedHashMap<>(told);
+        others.remove(verdict.by().id());
+        return telling.send(view, others, deadlineNanos).thenCompose(answers -> {
+            Set<String> removed = new LinkedHashSet<>(verdict.decided().removed());
+            answers.values()
+                    .forEach(answer -> removed.addAll(answer.outcomes().get(0).removed()));
+            boolean more = removed.size() > verdict.decided().removed().size();
+            return telling.follow(view, more, seen -> removals(seen, removal, removed), told, deadlineNanos)
+                    .thenCompose(done -> counted(view, removal, answers));
+        });
+    }
+
+    private static Map<String, Change> removals(ClusterView view, Change.Removal removal, Collection<String> entries) {
+        Map<String, Change> removals = new LinkedHashMap<>();
+        view.homes(removal.id()).forEach(node -> removals.put(node, removal));
+        view.byWriteOwner(List.copyOf(entries)).keySet().forEach(node -> removals.put(node, removal));
+        return removals;
+    }
+
+    /** Fails where the removal must be asked for again. */
+    private static CompletionStage<Void> counted(
+            ClusterView view, Change.Removal removal, Map<String, ApplyResponse> answers) {
+        Collection<String> homes = view.homes(removal.id());
+        int told = 1;
+        for (Map.Entry<String, ApplyResponse> answer : answers.entrySet()) {
+            ApplyOutcome outcome = answer.getValue().outcomes().get(0);
+            if (outcome.kind() == ApplyOutcome.Kind.STALE) {
+                return CompletableFuture.failedFuture(new StaleGeneration(
+                        "instance " + removal.id() + " is registered with generation " + outcome.generation()
+                                + "; this is " + removal.generation(),
+                        outcome.generation()));
+            }
+            told += homes.contains(answer.getKey()) ? 1 : 0;
+        }
+        // Homes that come back without having heard of it would bring the instance back.
+        return told > view.homesWanted() / 2
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new NotReady(
+                        "only " + told + " of " + view.homesWanted()
+                                + " homes have heard of the deregistration: call again",
+                        Optional.of(AGAIN)));
+    }
+
+    /** Keeps an operator's word on an instance. */
+    public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+        ClusterView view = state.view();
+        if (view.isAlone()) {
+            return local.setStatus(id, status, reason, deadlineNanos);
+        }
+        if (view.isJoining(view.self())) {
+            return CompletableFuture.failedFuture(joining());
+        }
+        return decide(view, new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
+                .thenCompose(verdict -> verdict.decided().record().isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        : telling.tell(view, verdict, deadlineNanos).thenAccept(told -> {}));
+    }
+
+    private static NotReady joining() {
+        return new NotReady("this node is joining its cluster: ask another one, or again", Optional.of(UNTIL_SEEN));
+    }
+
+    // ------------------------------------------------------------ first phase
+
+    private CompletionStage<PrimaryWrite.Verdict> decide(ClusterView view, WriteRequest decision, long deadlineNanos) {
+        return PrimaryWrite.decide(homes(view, decision), decision, deadlineNanos, peerTimeout, ticker);
+    }
+
+    /**
+     * Those that hold what they should first, then those that answer; this node before others. Additions and removals of
+     * tags build on what is there: one home, the first, has to see them all.
+     */
+    private List<Replica> homes(ClusterView view, WriteRequest decision) {
+        List<Replica> homes = new ArrayList<>();
+        for (String home : view.homes(decision.id())) {
+            peers.get(home, view).ifPresent(homes::add);
+        }
+        boolean amends = decision instanceof WriteRequest.Registration registration
+                && registration.command().mode() != RegisterMode.REPLACE;
+        homes.sort(Comparator.comparing((Replica home) -> view.isJoining(home.id()))
+                .thenComparing(Replica::isStalled)
+                .thenComparing(home -> amends || !home.id().equals(view.self())));
+        return homes;
+    }
+
+    // ------------------------------------------------------------ heartbeats
+
+    /** Renews leases at their homes. */
+    public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
+        ClusterView view = state.view();
+        if (view.isAlone()) {
+            return local.heartbeat(leases, deadlineNanos);
+        }
+        if (view.isJoining(view.self())) {
+            return CompletableFuture.failedFuture(joining());
+        }
+        return renewals.renew(leases, deadlineNanos)
+                .thenApply(votes -> votes.result(leases)
+                        .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
+    }
+
+    /** Whether heartbeats come so densely that they wait for each other. */
+    public boolean gathersHeartbeats() {
+        return renewals.areWaiting();
+    }
+
+    /** Lets nothing wait for the timer any more. */
+    public void close() {
+        renewals.close();
+    }
+
+    private CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos) {
+        ClusterView view = state.view();
+        Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
+        for (LeaseRef lease : leases) {
+            for (String home : view.homes(lease.instanceId())) {
+                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(lease);
+            }
+        }
+        HeartbeatVotes votes = new HeartbeatVotes();
+        List<CompletionStage<?>> waited = new ArrayList<>();
+        long untilNanos = telling.untilNanos(deadlineNanos);
+        byHome.forEach((home, renewed) -> peers.get(home, view)
+                .filter(replica -> !replica.isStalled())
+                .ifPresent(replica -> waited.add(replica.renew(renewed, untilNanos)
+                        .thenAccept((RenewResponse answer) -> votes.count(home, renewed, answer)))));
+        return Futures.all(waited).thenApply(done -> {
+            repair(view, votes.repairs());
+            return votes;
+        });
+    }
+
+    /** Copies records from homes that have them to homes that don't; nobody waits for it. */
+    private void repair(ClusterView view, List<HeartbeatVotes.Repair> repairs) {
+        long untilNanos = ticker.getAsLong() + peerTimeout.toNanos();
+        for (HeartbeatVotes.Repair repair : repairs) {
+            Optional<Replica> from = peers.get(repair.from(), view);
+            Optional<Replica> to = peers.get(repair.to(), view);
+            if (from.isPresent() && to.isPresent()) {
+                copying.fetch(
+                        from.get(),
+                        repair.to(),
+                        repair.ids(),
+                        untilNanos,
+                        copies -> to.get().apply(copies.changes(), untilNanos));
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Match;
+import io.tagbahn.server.protocol.MatchRequest;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.thrift.ServicePeer;
+import io.tagbahn.thrift.peer.TagMatch;
+import io.tagbahn.wire.WireSemantics;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Function;
+
+/** Maps semantic match requests and responses between nodes to and from their Thrift types. */
+final class WireMatch {
+
+    private WireMatch() {}
+
+    static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest question) {
+        return new io.tagbahn.thrift.peer.MatchQuestion(
+                WireSemantics.toWire(question.query()), question.ontologyVersion());
+    }
+
+    static MatchRequest fromWire(io.tagbahn.thrift.peer.MatchQuestion wire) {
+        return new MatchRequest(WireSemantics.fromWire(wire.getQuery()), wire.getOntologyVersion());
+    }
+
+    /** Each instance goes over the wire once, whatever the number of its tags. */
+    static <P> io.tagbahn.thrift.peer.Matched toWire(MatchResponse<P> matched, Function<P, ServicePeer> form) {
+        IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
+        List<ServicePeer> peers = new ArrayList<>();
+        List<TagMatch> matches = new ArrayList<>(matched.found().size());
+        for (MatchResponse.Found<P> found : matched.found()) {
+            List<Integer> places = new ArrayList<>(found.peers().size());
+            for (P peer : found.peers()) {
+                Integer place = placeOf.get(peer);
+                if (place == null) {
+                    place = peers.size();
+                    placeOf.put(peer, place);
+                    peers.add(form.apply(peer));
+                }
+                places.add(place);
+            }
+            Match match = found.match();
+            matches.add(new TagMatch(
+                    match.tag(),
+                    WireSemantics.toWire(match.degree()),
+                    match.distance(),
+                    match.explanation(),
+                    places,
+                    found.whole()));
+        }
+        return new io.tagbahn.thrift.peer.Matched(
+                WirePeer.toWire(matched.node()),
+                matched.ontologyVersion(),
+                peers,
+                matches,
+                matched.diagnostics(),
+                matched.nearMisses());
+    }
+
+    /** @throws InvalidArgument where another node sent places outside its list */
+    static <P> MatchResponse<P> fromWire(io.tagbahn.thrift.peer.Matched wire, Function<ServicePeer, P> form) {
+        List<P> peers = new ArrayList<>(wire.getPeersSize());
+        wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
+        List<MatchResponse.Found<P>> found = new ArrayList<>(wire.getMatchesSize());
+        for (TagMatch match : wire.getMatches()) {
+            List<P> under = new ArrayList<>(match.getPlacesSize());
+            for (int place : match.getPlaces()) {
+                if (place < 0 || place >= peers.size()) {
+                    throw new InvalidArgument("places", place + " is not within 0.." + (peers.size() - 1));
+                }
+                under.add(peers.get(place));
+            }
+            if (match.getDistance() < 0) {
+                throw new InvalidArgument("distance", match.getDistance() + " is not within 0..");
+            }
+            found.add(new MatchResponse.Found<>(
+                    new Match(
+                            match.getTag(),
+                            WireSemantics.fromWire(match.getDegree()),
+                            match.getDistance(),
+                            match.getExplanation()),
+                    under,
+                    match.isWhole()));
+        }
+        return new MatchResponse<>(
+                WirePeer.fromWire(wire.getNode()),
+                wire.getOntologyVersion(),
+                found,
+                wire.getDiagnostics(),
+                wire.getNearMisses());
+    }
+}

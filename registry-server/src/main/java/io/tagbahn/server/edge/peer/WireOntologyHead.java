@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.wire.WireOntology;
+import java.util.List;
+
+/** Maps the ontology versions that nodes exchange to and from their Thrift types. */
+final class WireOntologyHead {
+
+    private WireOntologyHead() {}
+
+    static io.tagbahn.thrift.peer.OntologyHead toWire(OntologyHead head) {
+        return new io.tagbahn.thrift.peer.OntologyHead(
+                head.iri(), head.version(), head.contentHash(), head.mediaType(), head.bytes());
+    }
+
+    /** @throws InvalidArgument where another node sent what is no head */
+    static OntologyHead fromWire(io.tagbahn.thrift.peer.OntologyHead wire) {
+        WireOntology.iri(wire.getIri());
+        if (wire.getBytes() < 0) {
+            throw new InvalidArgument("bytes", wire.getBytes() + " is not within 0..");
+        }
+        return new OntologyHead(
+                wire.getIri(), wire.getVersion(), wire.getContentHash(), wire.getMediaType(), wire.getBytes());
+    }
+
+    static io.tagbahn.thrift.peer.OntologyHeads toWire(OntologyHeads heads) {
+        List<io.tagbahn.thrift.peer.OntologyHead> wire =
+                heads.heads().stream().map(WireOntologyHead::toWire).toList();
+        return new io.tagbahn.thrift.peer.OntologyHeads(WirePeer.toWire(heads.node()), heads.digest(), wire);
+    }
+
+    static OntologyHeads fromWire(io.tagbahn.thrift.peer.OntologyHeads wire) {
+        List<OntologyHead> heads =
+                wire.getHeads().stream().map(WireOntologyHead::fromWire).toList();
+        return new OntologyHeads(WirePeer.fromWire(wire.getNode()), wire.getDigest(), heads);
+    }
+}

@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.server.protocol.ApplyOutcome;
+import io.tagbahn.server.protocol.ApplyResponse;
+import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.protocol.WriteResponse;
+import io.tagbahn.thrift.ServicePeer;
+import io.tagbahn.thrift.StatusQuery;
+import io.tagbahn.thrift.peer.CheckOutcome;
+import io.tagbahn.thrift.peer.HoldingKind;
+import io.tagbahn.thrift.peer.OutcomeKind;
+import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireLease;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Questions and answers between nodes, on the wire. Changes: see {@link WireChange}. */
+public final class WirePeer {
+
+    private WirePeer() {}
+
+    public static io.tagbahn.thrift.peer.NodeView toWire(ReplicaStatus node) {
+        return new io.tagbahn.thrift.peer.NodeView(node.ring(), node.filled(), node.holding(), node.whole());
+    }
+
+    public static ReplicaStatus fromWire(io.tagbahn.thrift.peer.NodeView wire) {
+        return new ReplicaStatus(wire.getRing(), wire.isFilled(), wire.isHolding(), wire.getWhole());
+    }
+
+    // ------------------------------------------------------------ decisions
+
+    public static io.tagbahn.thrift.peer.Decision toWire(WriteRequest decision) {
+        if (decision instanceof WriteRequest.Registration registration) {
+            return io.tagbahn.thrift.peer.Decision.registration(WireRegisterCommand.toWire(registration.command()));
+        } else if (decision instanceof WriteRequest.Deregistration deregistration) {
+            return io.tagbahn.thrift.peer.Decision.deregistration(WireLease.toWire(deregistration.lease()));
+        } else if (decision instanceof WriteRequest.StatusChange change) {
+            StatusQuery query = new StatusQuery(change.id().value(), WireInstance.toWire(change.status()));
+            return io.tagbahn.thrift.peer.Decision.status(query.setReason(change.reason()));
+        }
+        throw new IllegalArgumentException("no form for " + decision);
+    }
+
+    /** @throws InvalidArgument where another node sent what is no decision */
+    public static WriteRequest fromWire(io.tagbahn.thrift.peer.Decision wire) {
+        if (wire.isSetRegistration()) {
+            return new WriteRequest.Registration(WireRegisterCommand.command(wire.getRegistration()));
+        } else if (wire.isSetDeregistration()) {
+            return new WriteRequest.Deregistration(WireLease.fromWire("lease", wire.getDeregistration()));
+        } else if (wire.isSetStatus()) {
+            StatusQuery query = wire.getStatus();
+            return new WriteRequest.StatusChange(
+                    new InstanceId(query.getInstanceId()),
+                    WireInstance.fromWire(query.getStatus()),
+                    query.isSetReason() ? query.getReason() : "");
+        }
+        throw new InvalidArgument("decision", "not known here");
+    }
+
+    /**
+     * What became of a decision, without the entries of its record where whoever asked has named them all.
+     *
+     * @param brief whether he can do without
+     */
+    public static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided, WriteRequest decision, boolean brief) {
+        io.tagbahn.thrift.peer.Decided wire = toWire(decided);
+        if (brief && wire.isSetRecord() && namesAll(decision)) {
+            wire.getRecord().setEntries(List.of());
+            wire.setAsNamed(true);
+        }
+        return wire;
+    }
+
+    private static boolean namesAll(WriteRequest decision) {
+        return decision instanceof WriteRequest.Registration registration
+                && registration.command().mode() == RegisterMode.REPLACE;
+    }
+
+    private static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided) {
+        io.tagbahn.thrift.peer.Decided wire = new io.tagbahn.thrift.peer.Decided(
+                toWire(decided.node()), decided.generation(), decided.known(), decided.removed());
+        decided.record().ifPresent(record -> wire.setRecord(WireChange.record(record)));
+        return wire;
+    }
+
+    /** @param decision that was asked for */
+    public static WriteResponse fromWire(io.tagbahn.thrift.peer.Decided wire, WriteRequest decision) {
+        if (wire.isAsNamed() && wire.isSetRecord() && decision instanceof WriteRequest.Registration registration) {
+            wire.getRecord().setEntries(registration.command().entries());
+        }
+        return new WriteResponse(
+                fromWire(wire.getNode()),
+                wire.getGeneration(),
+                wire.isKnown(),
+                wire.isSetRecord() ? Optional.of(WireChange.record(wire.getRecord())) : Optional.empty(),
+                wire.getRemoved());
+    }
+
+    // ------------------------------------------------------------ changes and leases
+
+    public static io.tagbahn.thrift.peer.Applied toWire(ApplyResponse applied) {
+        List<io.tagbahn.thrift.peer.Outcome> outcomes =
+                new ArrayList<>(applied.outcomes().size());
+        for (ApplyOutcome outcome : applied.outcomes()) {
+            OutcomeKind kind = switch (outcome.kind()) {
+                case TAKEN -> OutcomeKind.TAKEN;
+                case STALE -> OutcomeKind.STALE;
+                case GONE -> OutcomeKind.GONE;
+                case REFUSED -> OutcomeKind.REFUSED;
+            };
+            io.tagbahn.thrift.peer.Outcome written = new io.tagbahn.thrift.peer.Outcome(kind, outcome.generation());
+            if (!outcome.removed().isEmpty()) {
+                written.setRemoved(outcome.removed());
+            }
+            outcomes.add(written);
+        }
+        return new io.tagbahn.thrift.peer.Applied(toWire(applied.node()), outcomes);
+    }
+
+    public static ApplyResponse fromWire(io.tagbahn.thrift.peer.Applied wire) {
+        List<ApplyOutcome> outcomes = new ArrayList<>(wire.getOutcomesSize());
+        for (io.tagbahn.thrift.peer.Outcome outcome : wire.getOutcomes()) {
+            ApplyOutcome.Kind kind = switch (outcome.getKind()) {
+                case TAKEN -> ApplyOutcome.Kind.TAKEN;
+                case STALE -> ApplyOutcome.Kind.STALE;
+                case GONE -> ApplyOutcome.Kind.GONE;
+                case REFUSED -> ApplyOutcome.Kind.REFUSED;
+            };
+            List<String> removed = outcome.getRemoved();
+            outcomes.add(new ApplyOutcome(kind, outcome.getGeneration(), removed == null ? List.of() : removed));
+        }
+        return new ApplyResponse(fromWire(wire.getNode()), outcomes);
+    }
+
+    public static io.tagbahn.thrift.peer.Renewed toWire(RenewResponse renewed) {
+        return new io.tagbahn.thrift.peer.Renewed(
+                toWire(renewed.node()),
+                WireLease.toWire(renewed.result().unknown()),
+                WireLease.toWire(renewed.result().superseded()));
+    }
+
+    public static RenewResponse fromWire(io.tagbahn.thrift.peer.Renewed wire) {
+        return new RenewResponse(
+                fromWire(wire.getNode()),
+                new HeartbeatResult(
+                        WireLease.leases("unknown", wire.getUnknown()),
+                        WireLease.leases("superseded", wire.getSuperseded())));
+    }
+
+    public static io.tagbahn.thrift.peer.LeasesLeft toWire(LeaseTtlResponse left) {
+        return new io.tagbahn.thrift.peer.LeasesLeft(toWire(left.node()), left.leftMillis());
+    }
+
+    public static LeaseTtlResponse fromWire(io.tagbahn.thrift.peer.LeasesLeft wire) {
+        return new LeaseTtlResponse(fromWire(wire.getNode()), wire.getLeftMillis());
+    }
+
+    // ------------------------------------------------------------ reads
+
+    /** Each instance goes over the wire once, whatever the number of entries that it is under. */
+    public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> looked, Function<P, ServicePeer> form) {
+        IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
+        List<ServicePeer> peers = new ArrayList<>();
+        List<List<Integer>> places = new ArrayList<>(looked.found().size());
+        List<Integer> unfilled = new ArrayList<>();
+        for (LookupResponse.Found<P> found : looked.found()) {
+            if (!found.whole()) {
+                unfilled.add(places.size());
+            }
+            List<Integer> of = new ArrayList<>(found.peers().size());
+            for (P peer : found.peers()) {
+                Integer place = placeOf.get(peer);
+                if (place == null) {
+                    place = peers.size();
+                    placeOf.put(peer, place);
+                    peers.add(form.apply(peer));
+                }
+                of.add(place);
+            }
+            places.add(of);
+        }
+        return new io.tagbahn.thrift.peer.Looked(toWire(looked.node()), peers, places, unfilled);
+    }
+
+    /** @throws InvalidArgument where another node sent places outside its list */
+    public static <P> LookupResponse<P> fromWire(io.tagbahn.thrift.peer.Looked wire, Function<ServicePeer, P> form) {
+        List<P> peers = new ArrayList<>(wire.getPeersSize());
+        wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
+        List<LookupResponse.Found<P>> found = new ArrayList<>(wire.getPlacesSize());
+        for (List<Integer> places : wire.getPlaces()) {
+            List<P> under = new ArrayList<>(places.size());
+            for (int place : places) {
+                if (place < 0 || place >= peers.size()) {
+                    throw new InvalidArgument("places", place + " is not within 0.." + (peers.size() - 1));
+                }
+                under.add(peers.get(place));
+            }
+            found.add(new LookupResponse.Found<>(under, true));
+        }
+        for (int place : wire.getUnfilled()) {
+            if (place < 0 || place >= found.size()) {
+                throw new InvalidArgument("unfilled", place + " is not within 0.." + (found.size() - 1));
+            }
+            found.set(place, new LookupResponse.Found<>(found.get(place).peers(), false));
+        }
+        return new LookupResponse<>(fromWire(wire.getNode()), found);
+    }
+
+    public static io.tagbahn.thrift.peer.EntryList toWire(EntryList list) {
+        return new io.tagbahn.thrift.peer.EntryList(toWire(list.node()), list.entries(), list.more());
+    }
+
+    public static EntryList fromWire(io.tagbahn.thrift.peer.EntryList wire) {
+        return new EntryList(fromWire(wire.getNode()), wire.getEntries(), wire.isMore());
+    }
+
+    // ------------------------------------------------------------ copies and comparisons
+
+    public static io.tagbahn.thrift.peer.Place toWire(ScanCursor place) {
+        io.tagbahn.thrift.peer.Place wire = new io.tagbahn.thrift.peer.Place(place.bucket());
+        place.after().ifPresent(id -> wire.setAfterId(id.value()));
+        return wire;
+    }
+
+    public static ScanCursor fromWire(io.tagbahn.thrift.peer.Place wire) {
+        return new ScanCursor(
+                wire.getBucket(), Optional.ofNullable(wire.getAfterId()).map(InstanceId::new));
+    }
+
+    public static io.tagbahn.thrift.peer.Copies toWire(CopyPage copies) {
+        io.tagbahn.thrift.peer.Copies wire =
+                new io.tagbahn.thrift.peer.Copies(toWire(copies.node()), WireChange.toWire(copies.changes()));
+        copies.next().ifPresent(next -> wire.setNext(toWire(next)));
+        return wire;
+    }
+
+    public static CopyPage fromWire(io.tagbahn.thrift.peer.Copies wire) {
+        return new CopyPage(
+                fromWire(wire.getNode()),
+                WireChange.fromWire(wire.getChanges()),
+                wire.isSetNext() ? Optional.of(fromWire(wire.getNext())) : Optional.empty());
+    }
+
+    public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {
+        List<io.tagbahn.thrift.peer.Holding> holdings =
+                new ArrayList<>(compared.holdings().size());
+        for (InstanceDigest holding : compared.holdings()) {
+            holdings.add(new io.tagbahn.thrift.peer.Holding(
+                    holding.id().value(),
+                    holding.generation(),
+                    HoldingKind.valueOf(holding.kind().name()),
+                    holding.hash()));
+        }
+        return new io.tagbahn.thrift.peer.Compared(toWire(compared.node()), compared.buckets(), holdings);
+    }
+
+    public static CompareResponse fromWire(io.tagbahn.thrift.peer.Compared wire) {
+        List<InstanceDigest> holdings = new ArrayList<>(wire.getHoldingsSize());
+        for (io.tagbahn.thrift.peer.Holding holding : wire.getHoldings()) {
+            holdings.add(new InstanceDigest(
+                    new InstanceId(holding.getInstanceId()),
+                    holding.getGeneration(),
+                    InstanceDigest.Kind.valueOf(holding.getKind().name()),
+                    holding.getHash()));
+        }
+        return new CompareResponse(fromWire(wire.getNode()), wire.getBuckets(), holdings);
+    }
+
+    public static io.tagbahn.thrift.peer.Checked toWire(CheckResponse checked) {
+        CheckOutcome outcome = switch (checked.outcome()) {
+            case PASSED -> CheckOutcome.PASSED;
+            case FAILED -> CheckOutcome.FAILED;
+            case UNKNOWN -> CheckOutcome.UNKNOWN;
+        };
+        return new io.tagbahn.thrift.peer.Checked(toWire(checked.node()), outcome, checked.reason());
+    }
+
+    public static CheckResponse fromWire(io.tagbahn.thrift.peer.Checked wire) {
+        CheckResponse.Outcome outcome = switch (wire.getOutcome()) {
+            case PASSED -> CheckResponse.Outcome.PASSED;
+            case FAILED -> CheckResponse.Outcome.FAILED;
+            case UNKNOWN -> CheckResponse.Outcome.UNKNOWN;
+        };
+        return new CheckResponse(fromWire(wire.getNode()), outcome, wire.getReason());
+    }
+
+    public static io.tagbahn.thrift.peer.TokenPage toWire(TokenPage page) {
+        return new io.tagbahn.thrift.peer.TokenPage(toWire(page.node()), page.digest(), page.tokens(), page.more());
+    }
+
+    public static TokenPage fromWire(io.tagbahn.thrift.peer.TokenPage wire) {
+        return new TokenPage(fromWire(wire.getNode()), wire.getDigest(), wire.getTokens(), wire.isMore());
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.thrift.RegisterQuery;
+import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireLease;
+
+/** Maps a registration that one node forwards to another to and from its Thrift type. */
+final class WireRegisterCommand {
+
+    private WireRegisterCommand() {}
+
+    /** A registration that another node has read; its tags are taken as they are. */
+    static RegisterCommand command(RegisterQuery wire) {
+        return new RegisterCommand(
+                WireInstance.fromWire(wire.getInstance()),
+                wire.getServiceTags(),
+                WireLease.lease(wire),
+                WireLease.fromWire(wire.getMode()),
+                WireLease.generation(wire));
+    }
+
+    static RegisterQuery toWire(RegisterCommand command) {
+        return WireLease.query(
+                command.instance(), command.tags(), command.lease(), command.mode(), command.generation());
+    }
+}

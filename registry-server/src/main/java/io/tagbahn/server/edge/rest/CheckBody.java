@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.InvalidArgument;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The check of an instance as callers send it in JSON. */
+final class CheckBody {
+
+    private String kind = "";
+    private String path = "/";
+    private String hostHeader = "";
+    private String grpcService = "";
+    private String portName = "";
+    private boolean tls;
+    private long intervalMillis = HealthCheck.INTERVAL_DEFAULT.toMillis();
+    private @Nullable Long timeoutMillis;
+    private int up = HealthCheck.UP_DEFAULT;
+    private int down = HealthCheck.DOWN_DEFAULT;
+
+    private CheckBody() {}
+
+    /** @throws InvalidArgument with a field below {@code check} */
+    static HealthCheck read(JsonReader json) throws IOException {
+        CheckBody body = new CheckBody();
+        json.object(Map.of(
+                "kind", () -> body.kind = json.text(),
+                "path", () -> body.path = json.text(),
+                "hostHeader", () -> body.hostHeader = json.text(),
+                "grpcService", () -> body.grpcService = json.text(),
+                "portName", () -> body.portName = json.text(),
+                "tls", () -> body.tls = json.truth(),
+                "intervalMillis", () -> body.intervalMillis = json.number(),
+                "timeoutMillis", () -> body.timeoutMillis = json.number(),
+                "up", () -> body.up = json.integer(),
+                "down", () -> body.down = json.integer()));
+        try {
+            return body.check();
+        } catch (InvalidArgument e) {
+            throw e.within("check");
+        }
+    }
+
+    private HealthCheck check() {
+        Long timeout = timeoutMillis;
+        long usual = Math.min(HealthCheck.TIMEOUT_DEFAULT.toMillis(), intervalMillis);
+        return new HealthCheck(
+                probe(),
+                portName,
+                tls,
+                Duration.ofMillis(intervalMillis),
+                Duration.ofMillis(timeout == null ? usual : timeout),
+                up,
+                down);
+    }
+
+    private HealthProbe probe() {
+        return switch (kind.toUpperCase(Locale.ROOT)) {
+            case "TCP" -> new HealthProbe.Tcp();
+            case "HTTP" -> new HealthProbe.Http(path, hostHeader);
+            case "GRPC" -> new HealthProbe.Grpc(grpcService);
+            case "" -> throw new InvalidArgument("kind", "missing: TCP, HTTP or GRPC");
+            default -> throw new InvalidArgument("kind", "'" + kind + "' is none of TCP, HTTP and GRPC");
+        };
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.Host;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** A registration as callers send it in JSON, before it is known to be whole. */
+final class InstanceBody {
+
+    /** Far above what a node takes, whose own limits are told in its own words. */
+    private static final int TAGS_MAX = 1_000_001;
+
+    private static final int ENTRIES_MAX = 10_000;
+
+    private @Nullable String id;
+    private @Nullable String service;
+    private @Nullable String host;
+    private @Nullable Integer port;
+    private Map<String, Integer> namedPorts = Map.of();
+    private Locality locality = Locality.UNKNOWN;
+    private int weight = Instance.WEIGHT_DEFAULT;
+    private Map<String, String> metadata = Map.of();
+    private InstanceStatus status = InstanceStatus.UP;
+    private Optional<HealthCheck> check = Optional.empty();
+    private List<Tag> tags = List.of();
+    private Optional<Duration> lease = Optional.empty();
+    private RegisterMode mode = RegisterMode.REPLACE;
+    private OptionalLong generation = OptionalLong.empty();
+
+    private InstanceBody() {}
+
+    /**
+     * Reads a registration.
+     *
+     * @param id of the address that it came to; absent where the body may name one
+     */
+    static RegisterRequest read(ByteBuffer bytes, Optional<String> id) {
+        InstanceBody body = JsonReader.read(bytes, json -> {
+            InstanceBody read = new InstanceBody();
+            read.fields(json);
+            return read;
+        });
+        return body.request(id);
+    }
+
+    private void fields(JsonReader json) throws IOException {
+        json.object(Map.ofEntries(
+                Map.entry("id", () -> id = json.text()),
+                Map.entry("service", () -> service = json.text()),
+                Map.entry("host", () -> host = json.text()),
+                Map.entry("port", () -> port = json.integer()),
+                Map.entry("namedPorts", () -> namedPorts = json.map(ENTRIES_MAX, json::integer)),
+                Map.entry("locality", () -> locality = locality(json)),
+                Map.entry("weight", () -> weight = json.integer()),
+                Map.entry("metadata", () -> metadata = json.map(ENTRIES_MAX, json::text)),
+                Map.entry("status", () -> status = InstanceFilter.status("status", json.text())),
+                Map.entry("check", () -> check = Optional.of(CheckBody.read(json))),
+                Map.entry("tags", () -> tags = json.list(TAGS_MAX, () -> tag(json))),
+                Map.entry("leaseMillis", () -> lease = Optional.of(Duration.ofMillis(json.number()))),
+                Map.entry("mode", () -> mode = mode(json.text())),
+                Map.entry("generation", () -> generation = OptionalLong.of(json.number()))));
+    }
+
+    private static Tag tag(JsonReader json) throws IOException {
+        try {
+            return Tag.parse(json.text());
+        } catch (InvalidArgument e) {
+            throw e.at(json.path());
+        }
+    }
+
+    private static Locality locality(JsonReader json) throws IOException {
+        String[] places = new String[3];
+        json.object(Map.of(
+                "node", () -> places[0] = json.text(),
+                "zone", () -> places[1] = json.text(),
+                "region", () -> places[2] = json.text()));
+        try {
+            return new Locality(
+                    Optional.ofNullable(places[0]), Optional.ofNullable(places[1]), Optional.ofNullable(places[2]));
+        } catch (InvalidArgument e) {
+            throw e.within("locality");
+        }
+    }
+
+    private static RegisterMode mode(String text) {
+        try {
+            return RegisterMode.valueOf(text.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgument("mode", "'" + text + "' is none of replace, add and remove");
+        }
+    }
+
+    private RegisterRequest request(Optional<String> inAddress) {
+        ServiceName name = new ServiceName(needed("service", service));
+        Host at = Host.parse(needed("host", host));
+        int mainPort = needed("port", port);
+        String named = id;
+        if (inAddress.isPresent() && named != null && !named.equals(inAddress.get())) {
+            throw new InvalidArgument("id", "is another one than that of the address; leave it out");
+        }
+        Optional<String> given = inAddress.or(() -> Optional.ofNullable(named));
+        InstanceId instanceId = given.map(InstanceId::new).orElseGet(() -> InstanceId.of(name, at, mainPort));
+        Instance instance =
+                new Instance(instanceId, name, at, mainPort, namedPorts, locality, weight, metadata, status, check);
+        return new RegisterRequest(instance, tags, lease, mode, generation);
+    }
+
+    private static <T> T needed(String field, @Nullable T value) {
+        if (value == null) {
+            throw new InvalidArgument(field, "missing");
+        }
+        return value;
+    }
+
+    /** Reads the leases of a heartbeat. */
+    static List<LeaseRef> leases(ByteBuffer bytes) {
+        return JsonReader.read(bytes, json -> {
+            LeaseList list = new LeaseList();
+            json.object(Map.of("leases", () -> list.leases = json.list(TAGS_MAX, () -> lease(json))));
+            return needed("leases", list.leases);
+        });
+    }
+
+    private static final class LeaseList {
+        private @Nullable List<LeaseRef> leases;
+    }
+
+    private static final class LeaseBody {
+        private @Nullable InstanceId id;
+        private @Nullable Long generation;
+    }
+
+    private static LeaseRef lease(JsonReader json) throws IOException {
+        String at = json.path();
+        LeaseBody lease = new LeaseBody();
+        json.object(Map.of(
+                "instanceId",
+                () -> {
+                    try {
+                        lease.id = new InstanceId(json.text());
+                    } catch (InvalidArgument e) {
+                        throw e.at(json.path());
+                    }
+                },
+                "generation",
+                () -> {
+                    long number = json.number();
+                    if (number < 0) {
+                        throw new InvalidArgument(json.path(), number + " is not within 0..");
+                    }
+                    lease.generation = number;
+                }));
+        return new LeaseRef(needed(at + ".instanceId", lease.id), needed(at + ".generation", lease.generation));
+    }
+
+    /** An operator's word. */
+    record StatusWord(InstanceStatus status, Optional<String> reason) {}
+
+    private static final class StatusBody {
+        private @Nullable InstanceStatus status;
+        private Optional<String> reason = Optional.empty();
+    }
+
+    static StatusWord status(ByteBuffer bytes) {
+        return JsonReader.read(bytes, json -> {
+            StatusBody body = new StatusBody();
+            json.object(Map.of(
+                    "status", () -> body.status = InstanceFilter.status("status", json.text()),
+                    "reason", () -> body.reason = Optional.of(json.text())));
+            return new StatusWord(needed("status", body.status), body.reason);
+        });
+    }
+
+    /** The tags of a lookup. */
+    static List<String> tags(ByteBuffer bytes) {
+        return JsonReader.read(bytes, json -> {
+            TagList list = new TagList();
+            json.object(Map.of("tags", () -> list.tags = json.list(TAGS_MAX, json::text)));
+            return needed("tags", list.tags);
+        });
+    }
+
+    private static final class TagList {
+        private @Nullable List<String> tags;
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Locality;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.store.InstanceView;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Which instances of those that were found are told, and in which order.
+ *
+ * @param metadata each of which an instance has to have
+ * @param near the instances nearest to this place come first
+ */
+record InstanceFilter(
+        Optional<String> zone,
+        Optional<String> region,
+        Optional<String> node,
+        Optional<InstanceStatus> status,
+        Map<String, String> metadata,
+        Optional<Locality> near) {
+
+    private static final String METADATA = "metadata.";
+
+    /** The parameters that it is read from. */
+    static final Set<String> PARAMETERS = Set.of("zone", "region", "node", "status", METADATA + "*", "near");
+
+    /** These and more. */
+    static Set<String> and(String... more) {
+        Set<String> all = new TreeSet<>(PARAMETERS);
+        all.addAll(List.of(more));
+        return all;
+    }
+
+    static InstanceFilter of(HttpCall call) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        for (String name : call.request().parameters().keySet()) {
+            if (name.startsWith(METADATA)) {
+                metadata.put(name.substring(METADATA.length()), call.needed(name));
+            }
+        }
+        return new InstanceFilter(
+                call.parameter("zone"),
+                call.parameter("region"),
+                call.parameter("node"),
+                call.parameter("status").map(text -> status("status", text)),
+                metadata,
+                call.near());
+    }
+
+    /** In any case, with hyphens or underscores. */
+    static InstanceStatus status(String field, String text) {
+        try {
+            return InstanceStatus.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgument(field, "'" + text + "' is none of up, draining and out-of-service");
+        }
+    }
+
+    boolean lets(Instance instance) {
+        return lets(instance, instance.status());
+    }
+
+    /** @param holding the status that holds, whatever the instance says of itself */
+    boolean lets(Instance instance, InstanceStatus holding) {
+        Locality at = instance.locality();
+        return (zone.isEmpty() || zone.equals(at.zone()))
+                && (region.isEmpty() || region.equals(at.region()))
+                && (node.isEmpty() || node.equals(at.node()))
+                && (status.isEmpty() || status.get() == holding)
+                && metadata.entrySet().stream()
+                        .allMatch(wanted ->
+                                wanted.getValue().equals(instance.metadata().get(wanted.getKey())));
+    }
+
+    List<InstanceView> of(List<InstanceView> peers) {
+        return ordered(peers.stream().filter(peer -> lets(peer.instance())).toList(), InstanceView::instance);
+    }
+
+    /** The nearest first, where a place was given; otherwise as they are. */
+    <T> List<T> ordered(List<T> all, Function<T, Instance> instance) {
+        return near.map(place -> all.stream()
+                        .sorted(Comparator.comparingInt(
+                                each -> place.distanceTo(instance.apply(each).locality())))
+                        .toList())
+                .orElse(all);
+    }
+}

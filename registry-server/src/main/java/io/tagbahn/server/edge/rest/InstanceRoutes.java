@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.PercentEncoding;
+import io.tagbahn.server.edge.http.Problems;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.DiscoverResult;
+import io.tagbahn.server.service.PeersByTag;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.RegistrationsPage;
+import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Instances and their leases: registering, finding, looking at, taking out. */
+final class InstanceRoutes {
+
+    private static final String INSTANCES = "/v1/instances";
+    private static final String INSTANCE = INSTANCES + "/{id}";
+
+    private final RegistryService registry;
+    private final RegistrationsService registrations;
+
+    InstanceRoutes(RegistryService registry, RegistrationsService registrations) {
+        this.registry = registry;
+        this.registrations = registrations;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route(
+                        "GET",
+                        INSTANCES,
+                        InstanceFilter.and("service", "tag", "limit", "cursor"),
+                        Operation.LISTING,
+                        this::instances),
+                new Route("POST", INSTANCES, Set.of(), Operation.LEASE, this::registerNew),
+                new Route("GET", INSTANCE, Set.of(), Operation.LOOKUP, this::instance),
+                new Route("PUT", INSTANCE, Set.of(), Operation.LEASE, this::register),
+                new Route("DELETE", INSTANCE, Set.of("generation"), Operation.LEASE, this::deregister),
+                new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.LEASE, this::renew),
+                new Route("PUT", INSTANCE + "/status", Set.of(), Operation.LEASE, this::setStatus),
+                new Route("POST", "/v1/heartbeats", Set.of(), Operation.LEASE, this::heartbeat),
+                new Route(
+                        "GET",
+                        "/v1/services/{name}/instances",
+                        InstanceFilter.and("tag"),
+                        Operation.LOOKUP,
+                        this::instancesOfService),
+                new Route("GET", "/v1/lookups", InstanceFilter.and("tag"), Operation.LOOKUP, this::lookup),
+                new Route("POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.LOOKUP, this::lookupOfMany));
+    }
+
+    // ------------------------------------------------------------ registering
+
+    private CompletionStage<HttpReply> register(HttpCall call) {
+        return registry.register(request(call, Optional.of(call.name())), call.context())
+                .thenApply(grant -> HttpReply.json(json -> JsonViews.grant(json, grant)));
+    }
+
+    private CompletionStage<HttpReply> registerNew(HttpCall call) {
+        RegisterRequest request = request(call, Optional.empty());
+        Map<String, String> location = Map.of(
+                "location",
+                INSTANCES + "/"
+                        + PercentEncoding.encoded(request.instance().id().value()));
+        return registry.register(request, call.context())
+                .thenApply(grant ->
+                        HttpReply.of(() -> Json.answer(201, json -> JsonViews.grant(json, grant), location)));
+    }
+
+    private static RegisterRequest request(HttpCall call, Optional<String> id) {
+        call.wantJson();
+        return InstanceBody.read(call.request().body(), id);
+    }
+
+    private CompletionStage<HttpReply> deregister(HttpCall call) {
+        InstanceId id = id(call);
+        LeaseRef lease = new LeaseRef(id, call.number("generation"));
+        // Who may not look may take out all the same; what comes of it is then told by that alone.
+        // What is not there is taken out all the same, lest a late registration bring it back; it is told that it
+        // wasn't.
+        return registrations
+                .registration(id, call.context())
+                .thenApply(there -> true)
+                .exceptionally(InstanceRoutes::isThere)
+                .thenCompose(there -> registry.deregister(lease, call.context()).thenApply(done -> {
+                    if (!there) {
+                        throw new NotFound("instance " + id + " is not registered");
+                    }
+                    return HttpReply.nothing();
+                }));
+    }
+
+    private static boolean isThere(Throwable error) {
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        if (cause instanceof NotFound || cause instanceof Unauthorized) {
+            return cause instanceof Unauthorized;
+        }
+        if (cause instanceof RuntimeException failure) {
+            throw failure;
+        }
+        throw new IllegalStateException(cause);
+    }
+
+    private CompletionStage<HttpReply> setStatus(HttpCall call) {
+        call.wantJson();
+        InstanceBody.StatusWord word = InstanceBody.status(call.request().body());
+        return registry.setStatus(id(call), word.status(), word.reason(), call.context())
+                .thenApply(done -> HttpReply.nothing());
+    }
+
+    // ------------------------------------------------------------ leases
+
+    private CompletionStage<HttpReply> renew(HttpCall call) {
+        InstanceId id = id(call);
+        LeaseRef lease = new LeaseRef(id, HttpCall.number("generation", call.needed("generation")));
+        return registry.heartbeat(List.of(lease), call.context()).thenCompose(result -> {
+            if (!result.unknown().isEmpty()) {
+                throw new NotFound("the lease of instance " + id + " is not known: register again");
+            }
+            return result.superseded().isEmpty()
+                    ? CompletableFuture.completedFuture(HttpReply.nothing())
+                    : superseded(lease, call.context());
+        });
+    }
+
+    /** Who may not look is told no other generation than its own. */
+    private CompletionStage<HttpReply> superseded(LeaseRef lease, CallContext context) {
+        return registrations
+                .registration(lease.instanceId(), context)
+                .handle((there, error) -> error == null ? there.generation() : lease.generation())
+                .thenApply(current -> {
+                    throw new StaleGeneration(
+                            "instance " + lease.instanceId() + " has been registered again by another process",
+                            current);
+                });
+    }
+
+    private CompletionStage<HttpReply> heartbeat(HttpCall call) {
+        call.wantJson();
+        return registry.heartbeat(InstanceBody.leases(call.request().body()), call.context())
+                .thenApply(result -> HttpReply.json(json -> JsonViews.heartbeat(json, result)));
+    }
+
+    // ------------------------------------------------------------ finding
+
+    private CompletionStage<HttpReply> instances(HttpCall call) {
+        InstanceFilter filter = InstanceFilter.of(call);
+        Optional<String> service = call.parameter("service");
+        Set<String> tags =
+                call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
+        return registrations
+                .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
+                .thenApply(page -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    JsonViews.list(json, "instances", kept(page, filter, service, tags), JsonViews::registered);
+                    JsonViews.optional(json, "nextCursor", page.nextCursor());
+                    json.writeBooleanField("degraded", page.degraded());
+                    json.writeEndObject();
+                }));
+    }
+
+    private static String canonical(String tag) {
+        try {
+            return Tag.parse(tag).spelling();
+        } catch (InvalidArgument e) {
+            throw e.at("tag");
+        }
+    }
+
+    private static List<RegistrationView> kept(
+            RegistrationsPage page, InstanceFilter filter, Optional<String> service, Set<String> tags) {
+        List<RegistrationView> kept = new ArrayList<>();
+        for (RegistrationView each : page.registrations()) {
+            String name = each.instance().serviceName().value();
+            if (filter.lets(each.instance(), each.status())
+                    && (service.isEmpty() || service.get().equals(name))
+                    && (tags.isEmpty() || each.tags().containsAll(tags))) {
+                kept.add(each);
+            }
+        }
+        return filter.ordered(kept, RegistrationView::instance);
+    }
+
+    private CompletionStage<HttpReply> instance(HttpCall call) {
+        return registrations
+                .registration(id(call), call.context())
+                .thenApply(found -> HttpReply.json(json -> JsonViews.registered(json, found)));
+    }
+
+    private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
+        InstanceFilter filter = InstanceFilter.of(call);
+        List<String> tags = call.parameters("tag");
+        CompletionStage<DiscoverResult> found = registry.discover(call.name(), call.context());
+        if (!tags.isEmpty()) {
+            found = found.thenCompose(peers -> registry.tagDiscover(tags, call.context())
+                    .exceptionally(Problems.whereNoPeers(new PeersByTag(Map.of(), false)))
+                    .thenApply(tagged -> intersection(peers, tagged, tags)));
+        }
+        return found.thenApply(peers -> HttpReply.json(json -> {
+            json.writeStartObject();
+            json.writeStringField("service", call.name());
+            JsonViews.peers(json, "instances", filter.of(peers.peers()));
+            json.writeBooleanField("degraded", peers.degraded());
+            json.writeEndObject();
+        }));
+    }
+
+    /** Those of the service that carry each of the tags. */
+    private static DiscoverResult intersection(DiscoverResult of, PeersByTag tagged, List<String> tags) {
+        List<InstanceView> left = new ArrayList<>(of.peers());
+        for (String tag : tags) {
+            Set<InstanceId> carrying = new HashSet<>();
+            tagged.peers()
+                    .getOrDefault(tag, List.of())
+                    .forEach(peer -> carrying.add(peer.instance().id()));
+            left.removeIf(peer -> !carrying.contains(peer.instance().id()));
+        }
+        return new DiscoverResult(left, of.degraded() || tagged.degraded());
+    }
+
+    private CompletionStage<HttpReply> lookup(HttpCall call) {
+        if (call.parameters("tag").isEmpty()) {
+            throw new InvalidArgument("tag", "missing");
+        }
+        return lookup(call, call.parameters("tag"));
+    }
+
+    private CompletionStage<HttpReply> lookupOfMany(HttpCall call) {
+        call.wantJson();
+        return lookup(call, InstanceBody.tags(call.request().body()));
+    }
+
+    private CompletionStage<HttpReply> lookup(HttpCall call, List<String> tags) {
+        InstanceFilter filter = InstanceFilter.of(call);
+        return registry.tagDiscover(tags, call.context())
+                .thenApply(found -> HttpReply.json(json -> {
+                    Map<String, List<InstanceView>> kept = new LinkedHashMap<>();
+                    found.peers().forEach((tag, peers) -> kept.put(tag, filter.of(peers)));
+                    json.writeStartObject();
+                    JsonViews.byTag(json, kept);
+                    json.writeBooleanField("degraded", found.degraded());
+                    json.writeEndObject();
+                }));
+    }
+
+    private static InstanceId id(HttpCall call) {
+        return new InstanceId(call.name());
+    }
+}

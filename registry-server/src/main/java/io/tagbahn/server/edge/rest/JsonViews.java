@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.Member;
+import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.OntologyEffect;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.TagWarning;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.SemanticDiscoverResult;
+import io.tagbahn.server.store.InstanceView;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What the registry tells, in JSON: each kind of thing has one shape, wherever it stands. */
+final class JsonViews {
+
+    private JsonViews() {}
+
+    /** A thing that writes itself in its one shape. */
+    @FunctionalInterface
+    interface Shape<T> {
+        void write(JsonGenerator json, T thing) throws IOException;
+    }
+
+    static <T> void list(JsonGenerator json, String name, Collection<T> things, Shape<T> shape) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (T thing : things) {
+            shape.write(json, thing);
+        }
+        json.writeEndArray();
+    }
+
+    static void texts(JsonGenerator json, String name, Collection<String> texts) throws IOException {
+        list(json, name, texts, JsonGenerator::writeString);
+    }
+
+    static void optional(JsonGenerator json, String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            json.writeStringField(name, text.get());
+        }
+    }
+
+    static void peers(JsonGenerator json, String name, Collection<InstanceView> peers) throws IOException {
+        list(json, name, peers, (out, peer) -> instance(out, peer.instance()));
+    }
+
+    static void instance(JsonGenerator json, Instance instance) throws IOException {
+        json.writeStartObject();
+        fields(json, instance);
+        json.writeStringField("status", instance.status().name());
+        json.writeEndObject();
+    }
+
+    private static void fields(JsonGenerator json, Instance instance) throws IOException {
+        json.writeStringField("id", instance.id().value());
+        json.writeStringField("service", instance.serviceName().value());
+        json.writeStringField("host", instance.host().toString());
+        json.writeNumberField("port", instance.port());
+        if (!instance.namedPorts().isEmpty()) {
+            json.writeObjectFieldStart("namedPorts");
+            for (Map.Entry<String, Integer> port : new TreeMap<>(instance.namedPorts()).entrySet()) {
+                json.writeNumberField(port.getKey(), port.getValue());
+            }
+            json.writeEndObject();
+        }
+        locality(json, instance.locality());
+        json.writeNumberField("weight", instance.weight());
+        if (instance.check().isPresent()) {
+            check(json, instance.check().get());
+        }
+        if (!instance.metadata().isEmpty()) {
+            json.writeObjectFieldStart("metadata");
+            for (Map.Entry<String, String> entry : new TreeMap<>(instance.metadata()).entrySet()) {
+                json.writeStringField(entry.getKey(), entry.getValue());
+            }
+            json.writeEndObject();
+        }
+    }
+
+    private static void check(JsonGenerator json, HealthCheck check) throws IOException {
+        json.writeObjectFieldStart("check");
+        HealthProbe probe = check.probe();
+        if (probe instanceof HealthProbe.Http http) {
+            json.writeStringField("kind", "HTTP");
+            json.writeStringField("path", http.path());
+            optional(json, "hostHeader", Optional.of(http.host()).filter(host -> !host.isEmpty()));
+        } else if (probe instanceof HealthProbe.Grpc grpc) {
+            json.writeStringField("kind", "GRPC");
+            optional(json, "grpcService", Optional.of(grpc.service()).filter(name -> !name.isEmpty()));
+        } else {
+            json.writeStringField("kind", "TCP");
+        }
+        optional(json, "portName", Optional.of(check.portName()).filter(name -> !name.isEmpty()));
+        json.writeBooleanField("tls", check.tls());
+        json.writeNumberField("intervalMillis", check.interval().toMillis());
+        json.writeNumberField("timeoutMillis", check.timeout().toMillis());
+        json.writeNumberField("up", check.up());
+        json.writeNumberField("down", check.down());
+        json.writeEndObject();
+    }
+
+    /** Without the names of places that are not known; nothing where none is. */
+    private static void locality(JsonGenerator json, Locality locality) throws IOException {
+        if (locality.equals(Locality.UNKNOWN)) {
+            return;
+        }
+        json.writeObjectFieldStart("locality");
+        optional(json, "node", locality.node());
+        optional(json, "zone", locality.zone());
+        optional(json, "region", locality.region());
+        json.writeEndObject();
+    }
+
+    static void registered(JsonGenerator json, RegistrationView registered) throws IOException {
+        json.writeStartObject();
+        fields(json, registered.instance());
+        json.writeStringField("status", registered.status().name());
+        json.writeStringField("ownStatus", registered.instance().status().name());
+        if (registered.operatorStatus().isPresent()) {
+            json.writeStringField(
+                    "operatorStatus", registered.operatorStatus().get().name());
+        }
+        optional(json, "operatorReason", registered.operatorReason());
+        if (registered.instance().check().isPresent()) {
+            json.writeStringField("health", registered.failing().isPresent() ? "FAILING" : "PASSING");
+            optional(json, "healthReason", registered.failing());
+        }
+        texts(json, "tags", registered.tags());
+        json.writeNumberField("generation", registered.generation());
+        json.writeNumberField("leaseMillis", registered.lease().toMillis());
+        json.writeNumberField("leaseLeftMillis", registered.left().toMillis());
+        json.writeEndObject();
+    }
+
+    static void grant(JsonGenerator json, LeaseGrant grant) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("instanceId", grant.instanceId().value());
+        json.writeNumberField("generation", grant.generation());
+        json.writeNumberField("leaseMillis", grant.lease().toMillis());
+        json.writeNumberField("heartbeatMillis", grant.heartbeat().toMillis());
+        json.writeNumberField("copiesMade", grant.copiesMade());
+        json.writeNumberField("copiesWanted", grant.copiesWanted());
+        list(json, "warnings", grant.warnings(), JsonViews::warning);
+        json.writeEndObject();
+    }
+
+    private static void warning(JsonGenerator json, TagWarning warning) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("tag", warning.tag());
+        json.writeStringField("message", warning.message());
+        json.writeEndObject();
+    }
+
+    static void heartbeat(JsonGenerator json, HeartbeatResult result) throws IOException {
+        json.writeStartObject();
+        list(json, "unknown", result.unknown(), JsonViews::lease);
+        list(json, "superseded", result.superseded(), JsonViews::lease);
+        json.writeEndObject();
+    }
+
+    static void lease(JsonGenerator json, LeaseRef lease) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("instanceId", lease.instanceId().value());
+        json.writeNumberField("generation", lease.generation());
+        json.writeEndObject();
+    }
+
+    static void byTag(JsonGenerator json, Map<String, List<InstanceView>> peers) throws IOException {
+        json.writeArrayFieldStart("tags");
+        for (Map.Entry<String, List<InstanceView>> each : peers.entrySet()) {
+            json.writeStartObject();
+            json.writeStringField("tag", each.getKey());
+            peers(json, "instances", each.getValue());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** The fields of an answer by meaning, within an object. */
+    static void matches(JsonGenerator json, SemanticDiscoverResult found, boolean explained) throws IOException {
+        json.writeArrayFieldStart("matches");
+        for (SemanticDiscoverResult.Found each : found.found()) {
+            Match match = each.match();
+            json.writeStartObject();
+            json.writeStringField("tag", match.tag());
+            json.writeStringField("degree", match.degree().name());
+            json.writeNumberField("distance", match.distance());
+            if (explained) {
+                texts(json, "explanation", match.explanation());
+            }
+            peers(json, "instances", each.peers());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeStringField("ontologyVersion", found.ontologyVersion());
+        json.writeBooleanField("degraded", found.degraded());
+        texts(json, "diagnostics", found.diagnostics());
+    }
+
+    static void ontology(JsonGenerator json, OntologyInfo info) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("iri", info.iri().value());
+        json.writeStringField("contentHash", info.contentHash());
+        json.writeNumberField("version", info.version());
+        json.writeNumberField("triples", info.triples());
+        json.writeNumberField("concepts", info.concepts());
+        json.writeNumberField("properties", info.properties());
+        json.writeEndObject();
+    }
+
+    static void receipt(JsonGenerator json, OntologyReceipt receipt) throws IOException {
+        json.writeStartObject();
+        json.writeFieldName("info");
+        ontology(json, receipt.info());
+        texts(json, "warnings", receipt.warnings());
+        if (receipt.effect().isPresent()) {
+            OntologyEffect effect = receipt.effect().get();
+            json.writeObjectFieldStart("effect");
+            json.writeNumberField("tagsGaining", effect.tagsGaining());
+            json.writeNumberField("tagsLosing", effect.tagsLosing());
+            texts(json, "examples", effect.examples());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+
+    static void member(JsonGenerator json, Member member) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("id", member.id());
+        json.writeStringField("address", member.address().toString());
+        json.writeStringField("state", member.state().name());
+        json.writeNumberField("incarnation", member.incarnation());
+        locality(json, member.locality());
+        if (member.ringShare().isPresent()) {
+            json.writeNumberField("ringShare", member.ringShare().getAsDouble());
+        }
+        json.writeEndObject();
+    }
+
+    static void status(JsonGenerator json, NodeStatus status) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("id", status.id());
+        json.writeStringField("version", status.version());
+        json.writeBooleanField("ready", status.ready());
+        json.writeNumberField("replicas", status.replicas());
+        json.writeNumberField("tags", status.tags());
+        json.writeNumberField("instances", status.instances());
+        json.writeStringField("ontologyVersion", status.ontologyVersion());
+        json.writeNumberField("uptimeMillis", status.uptime().toMillis());
+        json.writeEndObject();
+    }
+}

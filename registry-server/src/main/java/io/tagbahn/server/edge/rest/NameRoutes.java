@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NamesPage;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.NamesQuery;
+import io.tagbahn.server.service.RegistryService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** What there is: names of services, and entries of all kinds. */
+final class NameRoutes {
+
+    private static final Set<String> PAGED = Set.of("prefix", "limit", "cursor");
+
+    /** Pages of entries that are looked through for one page of names. */
+    private static final int LOOKS_MAX = 20;
+
+    private static final int NAMES_DEFAULT = 1_000;
+
+    private final RegistryService registry;
+
+    NameRoutes(RegistryService registry) {
+        this.registry = registry;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route("GET", "/v1/entries", PAGED, Operation.LISTING, this::entries),
+                new Route("GET", "/v1/services", PAGED, Operation.LISTING, this::services));
+    }
+
+    private CompletionStage<HttpReply> entries(HttpCall call) {
+        NamesQuery query =
+                new NamesQuery(call.parameter("prefix").orElse(""), call.integer("limit"), call.parameter("cursor"));
+        return registry.serviceNames(query, call.context()).thenApply(page -> page("entries", page));
+    }
+
+    private CompletionStage<HttpReply> services(HttpCall call) {
+        int limit = call.integer("limit").orElse(NAMES_DEFAULT);
+        if (limit < 1 || limit > 100_000) {
+            throw new InvalidArgument("limit", limit + " is not within 1..100000");
+        }
+        return names(
+                        call.parameter("prefix").orElse(""),
+                        limit,
+                        call.parameter("cursor"),
+                        LOOKS_MAX,
+                        new NamesPage(List.of(), Optional.empty(), false),
+                        call.context())
+                .thenApply(page -> page("services", page));
+    }
+
+    /** Goes through entries until there are enough that are plain names; an entry is never split between pages. */
+    private CompletionStage<NamesPage> names(
+            String prefix, int limit, Optional<String> cursor, int looksLeft, NamesPage soFar, CallContext context) {
+        int wanted = limit - soFar.names().size();
+        return registry.serviceNames(new NamesQuery(prefix, OptionalInt.of(wanted), cursor), context)
+                .thenCompose(page -> {
+                    List<String> names = new ArrayList<>(soFar.names());
+                    for (String entry : page.names()) {
+                        if (isName(entry)) {
+                            names.add(entry);
+                        }
+                    }
+                    NamesPage both = new NamesPage(names, page.nextCursor(), soFar.degraded() || page.degraded());
+                    return names.size() >= limit || page.nextCursor().isEmpty() || looksLeft == 1
+                            ? CompletableFuture.completedFuture(both)
+                            : names(prefix, limit, page.nextCursor(), looksLeft - 1, both, context);
+                });
+    }
+
+    private static boolean isName(String entry) {
+        try {
+            return Tag.parse(entry) instanceof ServiceName;
+        } catch (InvalidArgument e) {
+            return false; // no entry is, but for one from a newer node
+        }
+    }
+
+    private static HttpReply page(String name, NamesPage page) {
+        return HttpReply.json(json -> {
+            json.writeStartObject();
+            JsonViews.texts(json, name, page.names());
+            JsonViews.optional(json, "nextCursor", page.nextCursor());
+            json.writeBooleanField("degraded", page.degraded());
+            json.writeEndObject();
+        });
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.NodeStatus;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.RegistryService;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The node and its cluster: how they are, who owns what. */
+final class NodeRoutes {
+
+    private final RegistryService registry;
+
+    NodeRoutes(RegistryService registry) {
+        this.registry = registry;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route("GET", "/health/live", Set.of(), Operation.ALWAYS, this::live),
+                new Route("GET", "/health/ready", Set.of(), Operation.ALWAYS, this::ready),
+                new Route("GET", "/v1/status", Set.of(), Operation.ALWAYS, this::status),
+                new Route("GET", "/v1/members", Set.of(), Operation.LOOKUP, this::members),
+                new Route("GET", "/v1/owners", Set.of("tag"), Operation.LOOKUP, this::owners));
+    }
+
+    private static CompletionStage<HttpReply> now(HttpReply reply) {
+        return CompletableFuture.completedFuture(reply);
+    }
+
+    private CompletionStage<HttpReply> live(HttpCall call) {
+        return now(health(200, "live"));
+    }
+
+    private CompletionStage<HttpReply> ready(HttpCall call) {
+        return now(registry.status().ready() ? health(200, "ready") : health(503, "not ready"));
+    }
+
+    private static HttpReply health(int status, String word) {
+        return HttpReply.of(() -> Json.answer(
+                status,
+                json -> {
+                    json.writeStartObject();
+                    json.writeStringField("status", word);
+                    json.writeEndObject();
+                },
+                status == 503 ? Map.of("retry-after", "1") : Map.of()));
+    }
+
+    private CompletionStage<HttpReply> status(HttpCall call) {
+        NodeStatus status = registry.status(call.context());
+        return now(HttpReply.json(json -> JsonViews.status(json, status)));
+    }
+
+    private CompletionStage<HttpReply> members(HttpCall call) {
+        return registry.members(call.context())
+                .thenApply(members -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    JsonViews.list(json, "members", members, JsonViews::member);
+                    json.writeEndObject();
+                }));
+    }
+
+    private CompletionStage<HttpReply> owners(HttpCall call) {
+        String tag = call.needed("tag");
+        return registry.owners(tag, call.context())
+                .thenApply(owners -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    json.writeStringField("tag", tag);
+                    JsonViews.texts(json, "owners", owners);
+                    json.writeEndObject();
+                }));
+    }
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Problems;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.store.InstanceView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** What Prometheus is to scrape, as its HTTP service discovery reads it: a group of one target for each instance. */
+final class PrometheusSdRoutes {
+
+    private static final String META = "__meta_tagbahn_";
+
+    /** Pages of registrations that are read for one answer. */
+    private static final int PAGES_MAX = 100;
+
+    private final RegistryService registry;
+    private final RegistrationsService registrations;
+
+    PrometheusSdRoutes(RegistryService registry, RegistrationsService registrations) {
+        this.registry = registry;
+        this.registrations = registrations;
+    }
+
+    List<Route> routes() {
+        return List.of(new Route(
+                "GET", "/v1/sd", InstanceFilter.and("service", "tag", "port"), Operation.LISTING, this::targets));
+    }
+
+    private CompletionStage<HttpReply> targets(HttpCall call) {
+        InstanceFilter filter = InstanceFilter.of(call);
+        Optional<String> port = call.parameter("port");
+        return instances(call)
+                .thenApply(found -> HttpReply.json(json -> {
+                    json.writeStartArray();
+                    for (Instance instance : filter.ordered(found, Function.identity())) {
+                        if (filter.lets(instance)) {
+                            target(json, instance, port);
+                        }
+                    }
+                    json.writeEndArray();
+                }));
+    }
+
+    private CompletionStage<List<Instance>> instances(HttpCall call) {
+        List<String> tags = call.parameters("tag");
+        Optional<String> service = call.parameter("service");
+        if (service.isPresent() && !tags.isEmpty()) {
+            throw new InvalidArgument("tag", "either a service or tags are looked for");
+        }
+        if (service.isPresent()) {
+            return orNone(registry.discover(service.get(), call.context()).thenApply(found -> {
+                checkWhole(found.degraded());
+                return instances(found.peers());
+            }));
+        }
+        if (!tags.isEmpty()) {
+            return orNone(registry.tagDiscover(tags, call.context()).thenApply(found -> {
+                checkWhole(found.degraded());
+                Map<String, Instance> byId = new LinkedHashMap<>();
+                found.peers()
+                        .values()
+                        .forEach(peers -> instances(peers)
+                                .forEach(instance -> byId.put(instance.id().value(), instance)));
+                return List.copyOf(byId.values());
+            }));
+        }
+        return all(Optional.empty(), PAGES_MAX, new ArrayList<>(), call.context());
+    }
+
+    private static List<Instance> instances(List<InstanceView> peers) {
+        return peers.stream().map(InstanceView::instance).toList();
+    }
+
+    /** The format can't say that targets may be missing, and Prometheus would drop them. */
+    private static void checkWhole(boolean degraded) {
+        if (degraded) {
+            throw new NotReady("the targets may be incomplete or stale at the moment", Optional.empty());
+        }
+    }
+
+    /** Nothing to scrape is an answer: with an error, Prometheus would keep to what it knew. */
+    private static CompletionStage<List<Instance>> orNone(CompletionStage<List<Instance>> found) {
+        return found.exceptionally(Problems.whereNoPeers(List.of()));
+    }
+
+    private CompletionStage<List<Instance>> all(
+            Optional<String> cursor, int pagesLeft, List<Instance> soFar, CallContext context) {
+        return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
+            checkWhole(page.degraded());
+            if (page.nextCursor().isPresent() && pagesLeft == 1) {
+                throw new InvalidArgument(
+                        "service", "there are too many registrations for one answer: ask for a service or for tags");
+            }
+            for (RegistrationView each : page.registrations()) {
+                if (each.status() == InstanceStatus.UP) {
+                    soFar.add(each.instance());
+                }
+            }
+            return page.nextCursor().isEmpty()
+                    ? CompletableFuture.completedFuture(soFar)
+                    : all(page.nextCursor(), pagesLeft - 1, soFar, context);
+        });
+    }
+
+    private static void target(JsonGenerator json, Instance instance, Optional<String> port) throws IOException {
+        Integer named = port.map(name -> instance.namedPorts().get(name)).orElse(null);
+        if (port.isPresent() && named == null) {
+            return;
+        }
+        int number = named == null ? instance.port() : named;
+        json.writeStartObject();
+        json.writeArrayFieldStart("targets");
+        json.writeString(new HostPort(instance.host(), number).toString());
+        json.writeEndArray();
+        json.writeObjectFieldStart("labels");
+        for (Map.Entry<String, String> label : labels(instance).entrySet()) {
+            json.writeStringField(label.getKey(), label.getValue());
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static Map<String, String> labels(Instance instance) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        labels.put(META + "id", instance.id().value());
+        labels.put(META + "service", instance.serviceName().value());
+        labels.put(META + "weight", String.valueOf(instance.weight()));
+        instance.locality().node().ifPresent(node -> labels.put(META + "node", node));
+        instance.locality().zone().ifPresent(zone -> labels.put(META + "zone", zone));
+        instance.locality().region().ifPresent(region -> labels.put(META + "region", region));
+        new TreeMap<>(instance.namedPorts())
+                .forEach((name, number) -> labels.putIfAbsent(META + "port_" + label(name), String.valueOf(number)));
+        new TreeMap<>(instance.metadata())
+                .forEach((name, value) -> labels.putIfAbsent(META + "metadata_" + label(name), value));
+        return labels;
+    }
+
+    /** Names of labels are letters, digits and underscores. */
+    private static String label(String name) {
+        return name.replaceAll("[^a-zA-Z0-9_]", "_");
+    }
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.service.OntologyPut;
+import io.tagbahn.server.service.OntologyService;
+import io.tagbahn.server.service.SemanticService;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** What tags mean: queries, and the ontologies that answer them. */
+final class SemanticRoutes {
+
+    private static final String GZIP = "gzip";
+    private static final String ONTOLOGIES = "/v1/ontologies";
+    private static final String ONTOLOGY = ONTOLOGIES + "/{iri}";
+
+    /** The parameters of a query by meaning. */
+    static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
+
+    private final SemanticService meaning;
+    private final OntologyService ontologies;
+
+    SemanticRoutes(SemanticService meaning, OntologyService ontologies) {
+        this.meaning = meaning;
+        this.ontologies = ontologies;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route("GET", "/v1/matches", QUERY, Operation.LISTING, this::matches),
+                new Route("GET", ONTOLOGIES, Set.of(), Operation.ONTOLOGY, this::list),
+                new Route("GET", ONTOLOGY, Set.of(), Operation.ONTOLOGY, this::get),
+                new Route("PUT", ONTOLOGY, Set.of("dryRun"), Operation.ONTOLOGY, this::put),
+                new Route("DELETE", ONTOLOGY, Set.of(), Operation.ONTOLOGY, this::remove));
+    }
+
+    /** The query that parameters make up. */
+    static MatchQuery query(HttpCall call) {
+        List<String> patterns = new ArrayList<>(call.parameters("concept"));
+        patterns.addAll(call.parameters("statement"));
+        if (patterns.size() != 1) {
+            throw new InvalidArgument(
+                    "concept", "one concept or one statement is needed; there are " + patterns.size());
+        }
+        String field = call.parameters("concept").isEmpty() ? "statement" : "concept";
+        try {
+            return new MatchQuery(
+                    TagPattern.parse(patterns.get(0)),
+                    call.parameter("mode").map(SemanticRoutes::mode).orElse(MatchMode.SPECIALISE),
+                    call.flag("subjects"),
+                    call.flag("explain"),
+                    call.integer("limit").orElse(MatchQuery.LIMIT_DEFAULT));
+        } catch (InvalidArgument e) {
+            throw e.field().equals("pattern") ? e.at(field) : e;
+        }
+    }
+
+    private static MatchMode mode(String text) {
+        try {
+            return MatchMode.valueOf(text.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgument("mode", "'" + text + "' is none of specialise, cover and any");
+        }
+    }
+
+    private CompletionStage<HttpReply> matches(HttpCall call) {
+        MatchQuery query = query(call);
+        return meaning.semanticDiscover(query, call.near(), call.context())
+                .thenApply(found -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    JsonViews.matches(json, found, query.explain());
+                    json.writeEndObject();
+                }));
+    }
+
+    private CompletionStage<HttpReply> list(HttpCall call) {
+        return ontologies
+                .list(call.context())
+                .thenApply(all -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    JsonViews.list(json, "ontologies", all, JsonViews::ontology);
+                    json.writeEndObject();
+                }));
+    }
+
+    private CompletionStage<HttpReply> get(HttpCall call) {
+        boolean gzip = call.accepts(GZIP);
+        return ontologies
+                .get(iri(call), gzip, call.context())
+                .thenApply(packed -> HttpReply.of(() -> {
+                    OntologyDocument document = packed.document();
+                    String tag = "\"" + document.info().contentHash()
+                            + (packed.contentEncoding().isPresent() ? "-gz" : "") + "\"";
+                    Map<String, String> headers = new LinkedHashMap<>(Map.of(
+                            "etag", tag,
+                            "vary", "accept-encoding",
+                            "cache-control", "no-cache",
+                            // Text from outside: no browser may take it for a page.
+                            "content-security-policy", "sandbox; default-src 'none'"));
+                    packed.contentEncoding().ifPresent(encoding -> headers.put("content-encoding", encoding));
+                    if (call.request()
+                            .header("if-none-match")
+                            .filter(tag::equals)
+                            .isPresent()) {
+                        headers.remove("content-encoding");
+                        return new WebResponse(304, "", ByteBuffer.allocate(0), headers);
+                    }
+                    return new WebResponse(200, document.mediaType(), ByteBuffer.wrap(document.document()), headers);
+                }));
+    }
+
+    private CompletionStage<HttpReply> put(HttpCall call) {
+        Optional<String> encoding = call.request()
+                .header("content-encoding")
+                .map(text -> text.strip().toLowerCase(Locale.ROOT))
+                .filter(text -> !text.isEmpty() && !text.equals("identity"));
+        OntologyPut put =
+                new OntologyPut(iri(call), call.request().body(), call.contentType(), encoding, call.flag("dryRun"));
+        return ontologies
+                .put(put, call.context())
+                .thenApply(receipt -> HttpReply.json(json -> JsonViews.receipt(json, receipt)));
+    }
+
+    private CompletionStage<HttpReply> remove(HttpCall call) {
+        return ontologies.remove(iri(call), call.context()).thenApply(done -> HttpReply.nothing());
+    }
+
+    private static Iri iri(HttpCall call) {
+        return new Iri(call.name());
+    }
+}

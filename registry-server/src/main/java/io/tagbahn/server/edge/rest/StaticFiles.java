@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.edge.http.WebResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Files that come with the program, read once: those alone that a list on the class path names, one a line, below the list's
+ * own folder. {@code index.html} is also what {@code /} shows; it names the others by whole paths.
+ */
+final class StaticFiles {
+
+    private static final String FOLDER = "/ui/";
+    private static final String LIST = "files.txt";
+    private static final String FIRST = "index.html";
+
+    /** Nothing from elsewhere, nothing within the page itself that runs, no frame around it. */
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+                    + " font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final Map<String, String> TYPES = Map.ofEntries(
+            Map.entry("html", "text/html; charset=utf-8"),
+            Map.entry("js", "text/javascript; charset=utf-8"),
+            Map.entry("mjs", "text/javascript; charset=utf-8"),
+            Map.entry("css", "text/css; charset=utf-8"),
+            Map.entry("json", "application/json"),
+            Map.entry("txt", "text/plain; charset=utf-8"),
+            Map.entry("svg", "image/svg+xml"),
+            Map.entry("png", "image/png"),
+            Map.entry("ico", "image/x-icon"),
+            Map.entry("woff2", "font/woff2"));
+
+    private final Map<String, ByteBuffer> files = new LinkedHashMap<>();
+
+    private StaticFiles() {}
+
+    /** Those on the class path; none where there is no list. */
+    static StaticFiles onClassPath() {
+        return in(FOLDER);
+    }
+
+    static StaticFiles in(String folder) {
+        StaticFiles pages = new StaticFiles();
+        Optional<byte[]> list = resource(folder + LIST);
+        if (list.isPresent()) {
+            for (String line :
+                    new String(list.get(), StandardCharsets.UTF_8).lines().toList()) {
+                String name = line.strip();
+                if (!name.isEmpty()) {
+                    byte[] bytes = resource(folder + name)
+                            .orElseThrow(() -> new IllegalStateException(
+                                    folder + LIST + " names " + name + ", which is not there"));
+                    pages.files.put(name, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+                }
+            }
+        }
+        return pages;
+    }
+
+    static Optional<byte[]> resource(String path) {
+        try (InputStream in = StaticFiles.class.getResourceAsStream(path)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(path, e);
+        }
+    }
+
+    List<Route> routes() {
+        List<Route> routes = new ArrayList<>();
+        files.forEach((name, bytes) -> {
+            routes.add(route(FOLDER + name, name, bytes));
+            if (name.equals(FIRST)) {
+                routes.add(route("/", name, bytes));
+                routes.add(route(FOLDER, name, bytes));
+            }
+        });
+        return routes;
+    }
+
+    private static Route route(String path, String name, ByteBuffer bytes) {
+        String type = TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
+        return fixed(path, type, bytes, Map.of("content-security-policy", POLICY, "referrer-policy", "no-referrer"));
+    }
+
+    /** A path that always shows the same; who has it already is told so. */
+    static Route fixed(String path, String type, ByteBuffer bytes, Map<String, String> more) {
+        String tag = "\"" + hash(bytes) + "\"";
+        Map<String, String> headers = new LinkedHashMap<>(more);
+        headers.put("etag", tag);
+        headers.put("cache-control", "no-cache");
+        return new Route("GET", path, Set.of(), Operation.ALWAYS, call -> {
+            boolean known = call.request()
+                    .header("if-none-match")
+                    .filter(tags -> tags.contains(tag))
+                    .isPresent();
+            return CompletableFuture.completedFuture(HttpReply.of(() -> known
+                    ? new WebResponse(304, "", ByteBuffer.allocate(0), headers)
+                    : new WebResponse(200, type, bytes, headers)));
+        });
+    }
+
+    private static String hash(ByteBuffer bytes) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(bytes.duplicate());
+            return HexFormat.of().formatHex(digest.digest()).substring(0, 32);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+}

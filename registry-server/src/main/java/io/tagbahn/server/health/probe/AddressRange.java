@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.health.probe;
+
+import io.tagbahn.model.Host;
+import io.tagbahn.model.InvalidArgument;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/** A range of addresses that begin with the same bits, as in {@code 10.0.0.0/8}; written without a length, one address. */
+public final class AddressRange {
+
+    private final byte[] first;
+    private final int bits;
+
+    private AddressRange(byte[] first, int bits) {
+        this.first = first;
+        this.bits = bits;
+    }
+
+    /** @throws InvalidArgument where the text is no address with a length in bits behind it */
+    public static AddressRange parse(String text) {
+        int slash = text.indexOf('/');
+        Optional<InetAddress> address =
+                Host.parse(slash < 0 ? text : text.substring(0, slash)).address();
+        if (address.isEmpty()) {
+            throw new InvalidArgument("range", "'" + text + "' does not begin with an IPv4 or IPv6 address");
+        }
+        byte[] bytes = address.get().getAddress();
+        int most = bytes.length * Byte.SIZE;
+        int bits = slash < 0 ? most : length(text, text.substring(slash + 1), most);
+        return new AddressRange(bytes, bits);
+    }
+
+    private static int length(String text, String digits, int most) {
+        try {
+            int bits = Integer.parseInt(digits);
+            if (bits >= 0 && bits <= most) {
+                return bits;
+            }
+        } catch (NumberFormatException e) {
+            throw wrongLength(text, most);
+        }
+        throw wrongLength(text, most);
+    }
+
+    private static InvalidArgument wrongLength(String text, int most) {
+        return new InvalidArgument("range", "'" + text + "' does not end in a length within 0.." + most);
+    }
+
+    /** Whether the address lies within; never one of the other family. */
+    public boolean contains(InetAddress address) {
+        byte[] other = address.getAddress();
+        if (other.length != first.length) {
+            return false;
+        }
+        for (int bit = 0; bit < bits; bit++) {
+            int mask = 0x80 >> bit % Byte.SIZE;
+            if (((first[bit / Byte.SIZE] ^ other[bit / Byte.SIZE]) & mask) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.health.probe;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.Instance;
+import io.tagbahn.server.health.ProbeResult;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes checks over the network, on a thread of their own: a connection for each, closed as soon as something is found.
+ *
+ * <p>A host name is looked up for each check, and the address that was found is the one that is judged and connected to.
+ * A slow resolver says nothing of the instance, whose time-out begins with connecting.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // what follows of a finding can't fail
+public final class NettyProber implements Prober, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(NettyProber.class);
+
+    private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
+    private static final int LOOKUP_THREADS_MAX = 2;
+    private static final int LOOKUPS_WAITING_MAX = 256;
+    private static final int LOOKUP_IDLE_SECONDS = 10;
+    private static final int READ_BYTES_MAX = 4 << 10;
+
+    private final ProbeTargets targets;
+    private final int inFlightMax;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final MultiThreadIoEventLoopGroup loop;
+    private final ThreadPoolExecutor lookups;
+    private final Resolver resolver;
+
+    /** What finds the addresses of a host name; it may block. */
+    @FunctionalInterface
+    interface Resolver {
+        List<InetAddress> addresses(String name) throws UnknownHostException;
+    }
+
+    /** @param inFlightMax checks under way at a time, those that other nodes ask for among them; more are not made */
+    public NettyProber(ProbeTargets targets, int inFlightMax) {
+        this(targets, inFlightMax, name -> List.of(InetAddress.getAllByName(name)));
+    }
+
+    NettyProber(ProbeTargets targets, int inFlightMax, Resolver resolver) {
+        this.resolver = resolver;
+        this.targets = targets;
+        this.inFlightMax = inFlightMax;
+        this.loop =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("health", true), NioIoHandler.newFactory());
+        this.lookups = new ThreadPoolExecutor(
+                LOOKUP_THREADS_MAX,
+                LOOKUP_THREADS_MAX,
+                LOOKUP_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(LOOKUPS_WAITING_MAX),
+                new DefaultThreadFactory("health-lookup", true));
+        lookups.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public CompletionStage<ProbeResult> probe(Instance instance) {
+        ProbeInFlight probe = new ProbeInFlight(instance);
+        if (inFlight.incrementAndGet() > inFlightMax) {
+            inFlight.decrementAndGet();
+            probe.finding.complete(ProbeResult.unknown("too many checks are under way"));
+            return probe.finding;
+        }
+        probe.finding.whenComplete((found, error) -> inFlight.decrementAndGet());
+        try {
+            Optional<InetAddress> address = instance.host().address();
+            if (address.isPresent()) {
+                connect(List.of(address.get()), instance.checkedPort(), probe);
+            } else {
+                Future<?> limit = limit(probe, ProbeResult.unknown("the host name wasn't looked up in time"));
+                lookups.execute(() -> lookUp(instance, probe, limit));
+            }
+        } catch (RejectedExecutionException e) {
+            probe.finding.complete(ProbeResult.unknown("too many host names are being looked up, or the node stops"));
+        }
+        return probe.finding;
+    }
+
+    /** Ends a check with this finding one time-out from now, unless that is cancelled. */
+    private Future<?> limit(ProbeInFlight probe, ProbeResult late) {
+        Runnable end = () -> probe.finding.complete(late);
+        Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
+        probe.finding.whenComplete((found, error) -> timer.cancel(false));
+        return timer;
+    }
+
+    private void lookUp(Instance instance, ProbeInFlight probe, Future<?> limit) {
+        if (probe.finding.isDone()) {
+            return; // waiting for a thread took all its time
+        }
+        try {
+            List<InetAddress> found = resolver.addresses(probe.host);
+            if (limit.cancel(false)) {
+                connect(found, instance.checkedPort(), probe);
+            }
+        } catch (UnknownHostException e) {
+            probe.finding.complete(ProbeResult.unknown("the host name isn't known here"));
+        } catch (RejectedExecutionException e) {
+            probe.finding.complete(ProbeResult.unknown("the node stops"));
+        }
+    }
+
+    private void connect(List<InetAddress> addresses, int port, ProbeInFlight probe) {
+        String refusal = "no address";
+        for (InetAddress address : addresses) {
+            Optional<String> refused = targets.refusal(address);
+            if (refused.isEmpty()) {
+                connect(new InetSocketAddress(address, port), probe);
+                return;
+            }
+            refusal = refused.get();
+        }
+        probe.finding.complete(ProbeResult.notAllowed(refusal));
+    }
+
+    private void connect(InetSocketAddress address, ProbeInFlight probe) {
+        limit(probe, ProbeResult.failed("no answer within " + probe.timeoutMillis + " ms"));
+        new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the check's own is what counts
+                .option(ChannelOption.SO_RCVBUF, READ_BYTES_MAX)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        probe.closes(channel);
+                        if (probe.tls) {
+                            ProbeTls.addTo(channel, probe, address.getPort());
+                        }
+                        if (probe.probe instanceof HealthProbe.Http) {
+                            HttpProbe.addTo(channel.pipeline(), probe);
+                        } else {
+                            channel.pipeline().addLast(new Beginning(probe));
+                        }
+                    }
+                })
+                .connect(address)
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
+                        probe.notConnected(connected.cause());
+                    }
+                });
+    }
+
+    /**
+     * Goes on as soon as the connection stands, and TLS where that is spoken. It is a handler because what follows has to
+     * be in its place before the first bytes come: a listener may hear of the connection later than that.
+     */
+    private static final class Beginning extends ChannelInboundHandlerAdapter {
+
+        private final ProbeInFlight probe;
+
+        Beginning(ProbeInFlight probe) {
+            this.probe = probe;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            if (!probe.tls) {
+                begin(context);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake) {
+                if (handshake.isSuccess()) {
+                    begin(context);
+                } else {
+                    probe.broken(handshake.cause());
+                }
+            }
+        }
+
+        private void begin(ChannelHandlerContext context) {
+            if (probe.probe instanceof HealthProbe.Grpc) {
+                context.pipeline().remove(this);
+                GrpcProbe.start(context.channel(), probe);
+            } else {
+                probe.passed();
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            probe.failed("the connection was closed without an answer");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            probe.broken(cause);
+        }
+    }
+
+    /** Ends within two seconds; checks under way come to nothing. */
+    @Override
+    public void close() {
+        lookups.shutdownNow();
+        var ended = loop.shutdownGracefully(0, CLOSE_BOUND.toMillis() / 2, TimeUnit.MILLISECONDS);
+        try {
+            if (!ended.await(CLOSE_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("the thread of checks did not end within {}", CLOSE_BOUND);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.server.access.cluster.TokenStore;
+import io.tagbahn.server.security.ReloadingTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All that access has to do with files, on a thread of its own: tokens in a file, a line each, that is replaced as a whole;
+ * those that are handed in; and certificates that are replaced.
+ */
+public final class AccessFiles implements TokenStore, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(AccessFiles.class);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final String TITLE = "tagbahn tokens 1";
+
+    private final Path file;
+    private final Optional<ReloadingTls> tls;
+    private final TokenInbox inbox;
+    private final ScheduledThreadPoolExecutor executor;
+
+    private List<Token> latest = List.of();
+    private @Nullable CompletableFuture<Void> next;
+
+    public AccessFiles(Path dataDirectory, Optional<ReloadingTls> tls) {
+        Path folder = dataDirectory.resolve(TokenInbox.FOLDER);
+        this.file = folder.resolve("tokens");
+        this.tls = tls;
+        this.inbox = TokenInbox.of(dataDirectory);
+        this.executor = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "access-keeper");
+            thread.setDaemon(true);
+            return thread;
+        });
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        try {
+            TokenInbox.makePrivate(folder, Files.getOwner(dataDirectory));
+        } catch (IOException e) {
+            throw new UncheckedIOException(folder + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Begins to look for what is handed in and for what is replaced. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public // it ends with its executor
+    void start(TokenInbox.Taker taker) {
+        executor.scheduleWithFixedDelay(() -> look(taker), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void look(TokenInbox.Taker taker) {
+        try {
+            inbox.empty(taker);
+            tls.ifPresent(ReloadingTls::refresh);
+        } catch (RuntimeException e) {
+            log.error("looking after tokens and certificates failed", e);
+        }
+    }
+
+    /** @throws UncheckedIOException where the file is there and can't be read: no revocation is ever dropped in silence */
+    @Override
+    public List<Token> load() {
+        try {
+            return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static List<Token> parse(List<String> lines) throws IOException {
+        int last = lines.size() - 1;
+        if (last < 1 || !lines.get(0).equals(TITLE) || !lines.get(last).equals(end(last - 1))) {
+            throw new IOException("not a whole file of tokens: put it aside to start without them");
+        }
+        List<Token> tokens = new ArrayList<>();
+        for (String line : lines.subList(1, last)) {
+            try {
+                tokens.add(TokenLine.read(line));
+            } catch (InvalidArgument e) {
+                throw new IOException(e.reason(), e);
+            }
+        }
+        return tokens;
+    }
+
+    private static String end(int count) {
+        return "end " + count;
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> keep(List<Token> tokens) {
+        latest = tokens;
+        CompletableFuture<Void> waiting = next;
+        if (waiting == null) {
+            waiting = new CompletableFuture<>();
+            next = waiting;
+            try {
+                executor.execute(this::write);
+            } catch (RejectedExecutionException e) {
+                next = null;
+                waiting.completeExceptionally(new RegistryFault("the node is stopping: the token is not kept"));
+            }
+        }
+        return waiting;
+    }
+
+    private void write() {
+        List<Token> tokens;
+        CompletableFuture<Void> written;
+        synchronized (this) {
+            tokens = latest;
+            written = next;
+            next = null;
+        }
+        if (written == null) {
+            return;
+        }
+        StringBuilder text = new StringBuilder(TITLE).append('\n');
+        tokens.forEach(token -> text.append(TokenLine.of(token)).append('\n'));
+        text.append(end(tokens.size())).append('\n');
+        try {
+            DataDirectory.replace(file, text.toString());
+            written.complete(null);
+        } catch (IOException e) {
+            log.error("tokens hold as they are now, but will not survive this process: can't write {}", file, e);
+            written.completeExceptionally(new RegistryFault("it holds, but could not be kept on disk", e));
+        }
+    }
+
+    /** Writes what is waiting; takes two seconds at most. */
+    @Override
+    public void close() {
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(2, TimeUnit.SECONDS)) {
+                log.error("tokens may be lost: {} is not written yet", file);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.server.service.Audit;
+import io.tagbahn.server.service.AuditEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file of what operators did, one line of JSON each, written by a thread of its own; and the logger
+ * {@code io.tagbahn.audit}, which is told the same.
+ */
+public final class AuditFile implements Audit, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
+    private static final Logger told = LoggerFactory.getLogger("io.tagbahn.audit");
+
+    private static final long BYTES_USUAL = 10_000_000;
+    private static final int FILES_USUAL = 5;
+
+    /** Entries that wait to be written; of more only the logger is told. */
+    private static final int WAITING_MAX = 1_000;
+
+    private static final int IDLE_SECONDS = 10;
+    private static final int CLOSE_SECONDS = 2;
+
+    private final Path file;
+    private final long bytesMax;
+    private final int filesMax;
+    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
+                Thread thread = new Thread(task, "audit");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    public AuditFile(Path file) {
+        this(file, BYTES_USUAL, FILES_USUAL);
+    }
+
+    /**
+     * Makes one.
+     *
+     * @param bytesMax after which a file is full, and another begun
+     * @param filesMax full files that are kept: {@code .1} is the newest
+     */
+    public AuditFile(Path file, long bytesMax, int filesMax) {
+        this.file = file;
+        this.bytesMax = bytesMax;
+        this.filesMax = filesMax;
+        writer.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public void note(AuditEntry entry) {
+        String line = entry.toJson();
+        told.info("{}", line);
+        try {
+            writer.execute(() -> write(line));
+        } catch (RejectedExecutionException e) {
+            log.warn("too many entries wait to be written to {}: one is in this log only", file);
+        }
+    }
+
+    private void write(String line) {
+        try {
+            if (size() >= bytesMax) {
+                rotate();
+            }
+            Files.writeString(
+                    file, line + "\n", StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            log.error("{} can't be written: an entry is in this log only", file, e);
+        }
+    }
+
+    private long size() throws IOException {
+        try {
+            return Files.size(file);
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    private void rotate() throws IOException {
+        for (int number = filesMax; number > 0; number--) {
+            Path from = number == 1 ? file : numbered(number - 1);
+            if (Files.exists(from)) {
+                Files.move(from, numbered(number), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    private Path numbered(int number) {
+        return file.resolveSibling(file.getFileName() + "." + number);
+    }
+
+    /** Writes what waits, for two seconds at most. */
+    @Override
+    public void close() {
+        writer.shutdown();
+        try {
+            if (!writer.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                log.warn("some entries were not written to {}", file);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.server.service.Audit;
+import io.tagbahn.server.service.AuditEntry;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps what was tried without leave apart from what operators did, and no more of it than a few entries a second:
+ * anybody can bring those about, and would push all others out of files of a bounded size.
+ */
+public final class AuditRouter implements Audit {
+
+    public static final int PER_SECOND_MAX = 10;
+
+    private final Audit allowed;
+    private final Audit denied;
+    private final LongSupplier ticker;
+    private long secondNanos;
+    private int written;
+    private long leftOut;
+
+    public AuditRouter(Audit allowed, Audit denied, LongSupplier ticker) {
+        this.allowed = allowed;
+        this.denied = denied;
+        this.ticker = ticker;
+        this.secondNanos = ticker.getAsLong();
+    }
+
+    @Override
+    public void note(AuditEntry entry) {
+        if (entry.isDenied()) {
+            noteDenied(entry);
+        } else {
+            allowed.note(entry);
+        }
+    }
+
+    private synchronized void noteDenied(AuditEntry entry) {
+        long nowNanos = ticker.getAsLong();
+        if (nowNanos - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
+            secondNanos = nowNanos;
+            written = 0;
+        }
+        if (written == PER_SECOND_MAX) {
+            leftOut++;
+            return;
+        }
+        written++;
+        denied.note(leftOut == 0 ? entry : entry.with("leftOutBefore", Long.toString(leftOut)));
+        leftOut = 0;
+    }
+}

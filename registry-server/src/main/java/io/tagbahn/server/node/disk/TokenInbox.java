@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.access.TokenLine;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where whoever may write to a node's data directory hands it a token without showing one: a file each, with the hash alone.
+ * The node takes it in while it runs, or when it starts.
+ */
+public final class TokenInbox {
+
+    /** Of all that is about access, in the data directory. */
+    static final String FOLDER = "access";
+
+    private static final Logger log = LoggerFactory.getLogger(TokenInbox.class);
+    private static final String ENDING = ".token";
+    private static final int FILES_MAX = 100;
+    private static final long FILE_BYTES_MAX = 1 << 20;
+
+    private final Path folder;
+
+    private TokenInbox(Path folder) {
+        this.folder = folder;
+    }
+
+    /** @param dataDirectory of the node */
+    public static TokenInbox of(Path dataDirectory) {
+        return new TokenInbox(dataDirectory.resolve(FOLDER).resolve("inbox"));
+    }
+
+    /** Hands a token in; for the owner of the data directory alone, whoever does it. */
+    public void put(Token token) throws IOException {
+        Path data = folder.resolve("..").resolve("..").normalize();
+        Files.createDirectories(data);
+        UserPrincipal owner = Files.getOwner(data);
+        makePrivate(folder.resolve("..").normalize(), owner);
+        makePrivate(folder, owner);
+        Path fresh = folder.resolve(token.id() + ".new");
+        Files.deleteIfExists(fresh);
+        if (isPosix(folder)) {
+            Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
+        Files.writeString(fresh, TokenLine.of(token) + "\n", StandardCharsets.UTF_8);
+        give(fresh, owner);
+        Files.move(fresh, folder.resolve(token.id() + ENDING), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static void makePrivate(Path directory, UserPrincipal owner) throws IOException {
+        if (Files.notExists(directory)) {
+            Files.createDirectories(directory);
+            if (isPosix(directory)) {
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            }
+            give(directory, owner);
+        }
+    }
+
+    /** So that a node reads what the administrator of the machine hands it. */
+    private static void give(Path file, UserPrincipal owner) throws IOException {
+        if (!Files.getOwner(file).equals(owner)) {
+            Files.setOwner(file, owner);
+        }
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** What a node is to do with the tokens that it is handed. */
+    public interface Taker {
+        /** @return whether it has them, so that the files can go */
+        boolean take(List<Token> tokens);
+    }
+
+    /** Takes in what is there. */
+    void empty(Taker taker) {
+        List<Path> files;
+        try (Stream<Path> all = Files.list(folder)) {
+            files = all.filter(file -> file.toString().endsWith(ENDING))
+                    .sorted()
+                    .limit(FILES_MAX)
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return; // nobody has ever handed one in
+        } catch (IOException e) {
+            log.warn("tokens that are handed in can't be seen: {}", e.toString());
+            return;
+        }
+        List<Token> tokens = new ArrayList<>();
+        List<Path> read = new ArrayList<>();
+        for (Path file : files) {
+            try {
+                tokens.add(read(file));
+                read.add(file);
+            } catch (IOException | InvalidArgument e) {
+                setAside(file, e);
+            }
+        }
+        if (!tokens.isEmpty() && taker.take(tokens)) {
+            for (Path file : read) {
+                try {
+                    Files.deleteIfExists(file);
+                } catch (IOException e) {
+                    log.warn("a token is taken in, and {} can't be removed: {}", file, e.toString());
+                }
+            }
+        }
+    }
+
+    private static Token read(Path file) throws IOException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException("it is longer than " + FILE_BYTES_MAX + " bytes");
+        }
+        return TokenLine.read(Files.readString(file, StandardCharsets.UTF_8).strip());
+    }
+
+    private static void setAside(Path file, Exception why) {
+        try {
+            Files.move(file, file.resolveSibling(file.getFileName() + ".refused"), StandardCopyOption.REPLACE_EXISTING);
+            log.warn("{} is no token, and is put aside: {}", file, why.getMessage());
+        } catch (IOException e) {
+            log.warn("{} is no token, and can't be put aside: {}", file, e.toString());
+        }
+    }
+}

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.protocol;
+
+import io.tagbahn.model.HeartbeatResult;
+
+/** What a home made of heartbeats. */
+public record RenewResponse(ReplicaStatus node, HeartbeatResult result) {}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.thrift.peer.Gossip;
+import io.tagbahn.thrift.peer.Peer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TException;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What nodes of version 1 of the protocol say to each other, as bytes. A node of the version before this one is asked and
+ * told exactly so: a change by which a test here fails is one after which two builds can't work in one cluster.
+ */
+class FrozenPeerMessagesTest {
+
+    private static final String FROZEN = "peer-messages-1.txt";
+
+    /** As many as a union has forms. */
+    private static final int VARIANTS = 3;
+
+    /** By name of class and variant, of which there are several where it makes a difference. */
+    static Map<String, Class<?>> messages() {
+        Map<String, Class<?>> messages = new LinkedHashMap<>();
+        Stream.of(Peer.class, Gossip.class)
+                .flatMap(service -> Arrays.stream(service.getDeclaredClasses()))
+                .filter(each -> TBase.class.isAssignableFrom(each)
+                        && (each.getSimpleName().endsWith("_args")
+                                || each.getSimpleName().endsWith("_result")))
+                .sorted(Comparator.comparing(Class::getSimpleName))
+                .forEach(each -> {
+                    byte[] first = AnyMessage.bytes(AnyMessage.filled(each, 0));
+                    messages.put(each.getSimpleName() + " 0", each);
+                    for (int variant = 1; variant < VARIANTS; variant++) {
+                        if (!Arrays.equals(first, AnyMessage.bytes(AnyMessage.filled(each, variant)))) {
+                            messages.put(each.getSimpleName() + " " + variant, each);
+                        }
+                    }
+                });
+        return messages;
+    }
+
+    private static Map<String, byte[]> frozen() throws IOException {
+        Map<String, byte[]> frozen = new LinkedHashMap<>();
+        try (InputStream in =
+                Objects.requireNonNull(FrozenPeerMessagesTest.class.getResourceAsStream(FROZEN), FROZEN)) {
+            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(each -> !each.startsWith("#"))
+                    .toList()) {
+                int end = line.lastIndexOf(' ');
+                frozen.put(line.substring(0, end), AnyMessage.bytes(line.substring(end + 1)));
+            }
+        }
+        return frozen;
+    }
+
+    @Test
+    void everythingThatIsSaidIsFrozen() throws IOException {
+        Map<String, byte[]> frozen = frozen();
+        List<String> missing = messages().entrySet().stream()
+                .filter(message -> !frozen.containsKey(message.getKey()))
+                .map(message -> line(message.getKey(), message.getValue()))
+                .toList();
+        assertThat(missing).as("lines to add to %s for new messages", FROZEN).isEmpty();
+    }
+
+    static String line(String name, Class<?> type) {
+        int variant = Integer.parseInt(name.substring(name.indexOf(' ') + 1));
+        return name + " " + AnyMessage.hex(AnyMessage.bytes(AnyMessage.filled(type, variant)));
+    }
+
+    @Test
+    void whatWasSaidMeansWhatItMeant() throws IOException, TException {
+        Map<String, Class<?>> messages = messages();
+        for (Map.Entry<String, byte[]> each : frozen().entrySet()) {
+            assertThat(messages).as("messages that are understood").containsKey(each.getKey());
+            byte[] again = AnyMessage.bytes(
+                    AnyMessage.read(Objects.requireNonNull(messages.get(each.getKey())), each.getValue()));
+            assertThat(AnyMessage.says(AnyMessage.fields(again), AnyMessage.fields(each.getValue())))
+                    .as(
+                            "%s: %s was said, and %s is understood",
+                            each.getKey(), AnyMessage.hex(each.getValue()), AnyMessage.hex(again))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void whatANewerNodeSaysBesidesIsReadOver() throws IOException, TException {
+        Map<String, Class<?>> messages = messages();
+        for (Map.Entry<String, byte[]> each : frozen().entrySet()) {
+            Class<?> type = Objects.requireNonNull(messages.get(each.getKey()));
+            byte[] more = AnyMessage.withLaterFields(each.getValue());
+            assertThat(AnyMessage.read(type, more)).as(each.getKey()).isEqualTo(AnyMessage.read(type, each.getValue()));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tagbahn.server.edge.http.Route;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+final class OpenApiDocumentTest {
+
+    /** Resources that other parts of a node bring; tests of a whole node hold them to the document. */
+    private static final Set<String> OF_OTHER_PARTS = Set.of("/v1/sparql", "/v1/vocabulary", "/metrics");
+
+    private final JsonNode document = document();
+
+    private static JsonNode document() {
+        try {
+            return new ObjectMapper()
+                    .readTree(StandardCharsets.UTF_8.decode(RestApi.document()).toString());
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are looked at, nothing is called
+    private static List<Route> routes() {
+        return RestApi.of(null, null, null, null, null, null, List.of(), Optional.empty())
+                .routes()
+                .all();
+    }
+
+    @Test
+    void everyRouteIsInTheDocumentWithItsParametersAndTheReverse() {
+        Map<String, Set<String>> served = new TreeMap<>();
+        for (Route route : routes()) {
+            if (route.template().startsWith("/v1/") || route.template().startsWith("/health/")) {
+                served.put(route.method() + " " + route.template(), new TreeSet<>(route.parameters()));
+            }
+        }
+        Map<String, Set<String>> documented = new TreeMap<>();
+        document.get("paths")
+                .properties()
+                .forEach(path -> path.getValue()
+                        .properties()
+                        .forEach(operation -> documented.put(
+                                operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
+                                queryParameters(operation.getValue()))));
+
+        documented
+                .keySet()
+                .removeIf(operation -> OF_OTHER_PARTS.contains(operation.split(" ", 2)[1]));
+
+        assertThat(documented).isEqualTo(served);
+    }
+
+    private Set<String> queryParameters(JsonNode operation) {
+        Set<String> names = new TreeSet<>();
+        for (JsonNode each : operation.path("parameters")) {
+            JsonNode parameter =
+                    each.has("$ref") ? document.at(each.get("$ref").asText().substring(1)) : each;
+            if (parameter.get("in").asText().equals("query")) {
+                names.add(parameter.get("name").asText());
+            }
+        }
+        return names;
+    }
+
+    @Test
+    void namesInPathsAreDescribed() {
+        document.get("paths")
+                .properties()
+                .forEach(path -> path.getValue().properties().forEach(operation -> {
+                    List<String> described = new ArrayList<>();
+                    for (JsonNode parameter : operation.getValue().path("parameters")) {
+                        if (parameter.path("in").asText().equals("path")) {
+                            described.add("{" + parameter.get("name").asText() + "}");
+                        }
+                    }
+                    List<String> inPath = new ArrayList<>();
+                    for (String segment : path.getKey().split("/", -1)) {
+                        if (segment.startsWith("{")) {
+                            inPath.add(segment);
+                        }
+                    }
+                    assertThat(described).as(path.getKey()).isEqualTo(inPath);
+                }));
+    }
+
+    @Test
+    void everyReferenceLeadsSomewhereAndNothingLiesAround() {
+        Set<String> used = new TreeSet<>();
+        collect(document, used);
+        for (String reference : used) {
+            assertThat(document.at(reference.substring(1)).isMissingNode())
+                    .as(reference)
+                    .isFalse();
+        }
+        document.get("components").properties().forEach(kind -> {
+            if (!kind.getKey().equals("securitySchemes")) {
+                kind.getValue()
+                        .fieldNames()
+                        .forEachRemaining(
+                                name -> assertThat(used).contains("#/components/" + kind.getKey() + "/" + name));
+            }
+        });
+    }
+
+    private static void collect(JsonNode node, Set<String> references) {
+        if (node.has("$ref")) {
+            references.add(node.get("$ref").asText());
+        }
+        node.forEach(child -> collect(child, references));
+    }
+}

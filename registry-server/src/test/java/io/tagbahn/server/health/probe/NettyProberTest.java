@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.health.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.server.protocol.CheckResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks of real servers, that answer well, badly, or not at all. */
+class NettyProberTest {
+
+    private static final ProbeTargets HERE = new ProbeTargets(List.of(), List.of(), true);
+
+    private final NettyProber prober = new NettyProber(HERE, 8);
+    private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @AfterEach
+    void closeAll() throws Exception {
+        prober.close();
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    private static Instance instance(HealthProbe probe, String host, int port) {
+        return Instance.of(new ServiceName("s"), HostPort.parse(host + ":" + port))
+                .withCheck(HealthCheck.of(probe).withTimeout(Duration.ofMillis(700)));
+    }
+
+    private static ProbeResult found(NettyProber by, Instance instance) throws Exception {
+        return by.probe(instance).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    private ProbeResult found(HealthProbe probe, int port) throws Exception {
+        return found(prober, instance(probe, "127.0.0.1", port));
+    }
+
+    private ProbeResult foundByTls(HealthProbe probe, int port) throws Exception {
+        Instance instance = instance(probe, "127.0.0.1", port);
+        return found(prober, instance.withCheck(instance.check().orElseThrow().withTls()));
+    }
+
+    /** A server that sends this to whoever connects, whatever is asked, and keeps the connection open. */
+    private int says(String answer) throws IOException {
+        return says(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), answer);
+    }
+
+    private int says(ServerSocket server, String answer) {
+        opened.add(server);
+        Thread thread = new Thread(() -> serve(server, answer), "says");
+        thread.setDaemon(true);
+        thread.start();
+        return server.getLocalPort();
+    }
+
+    private void serve(ServerSocket server, String answer) {
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                opened.add(socket);
+                OutputStream out = socket.getOutputStream();
+                out.write(answer.getBytes(StandardCharsets.ISO_8859_1));
+                out.flush();
+            }
+        } catch (IOException e) {
+            assertThat(server.isBound()).isTrue(); // closed by the test, or by the prober that has seen enough
+        }
+    }
+
+    @Test
+    void portThatTakesConnectionsPassesAndOneThatDoesNotFails() throws Exception {
+        int port;
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            port = server.getLocalPort();
+            assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.PASSED);
+        }
+        assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.failed("the connection is refused"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"200 OK", "204 No Content", "299 Fine"})
+    void httpPassesWithSuccess(String status) throws Exception {
+        assertThat(found(new HealthProbe.Http("/ready?full=1", ""), says("HTTP/1.1 " + status + "\r\n\r\n")))
+                .isEqualTo(ProbeResult.PASSED);
+    }
+
+    @Test
+    void interimAnswersAreNotTheAnswer() throws Exception {
+        HealthProbe probe = new HealthProbe.Http("/", "");
+        String early = "HTTP/1.1 103 Early Hints\r\n\r\n";
+        assertThat(found(probe, says(early + "HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(probe, says(early.repeat(100))).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
+    }
+
+    @Test
+    void httpFailsWithAnythingElse() throws Exception {
+        HealthProbe probe = new HealthProbe.Http("/", "");
+        Map<String, String> reasons = Map.of(
+                "HTTP/1.1 503 Busy\r\n\r\n",
+                "HTTP 503",
+                "HTTP/1.1 404 Gone\r\n\r\n",
+                "HTTP 404",
+                "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1/\r\n\r\n",
+                "HTTP 302, which is not followed",
+                "SSH-2.0-OpenSSH_9.2\r\n\r\n",
+                "the answer is no HTTP",
+                "HTTP/1.1 200 " + "x".repeat(100_000) + "\r\n\r\n",
+                "the answer is no HTTP",
+                "HTTP/1.1 200 OK\r\nA: " + "x".repeat(100_000) + "\r\n\r\n",
+                "the answer is no HTTP",
+                "",
+                "no answer within 700 ms",
+                "HTTP/1.1 200 OK\r\nHalf-a-head: ",
+                "no answer within 700 ms");
+        for (Map.Entry<String, String> each : reasons.entrySet()) {
+            assertThat(found(probe, says(each.getKey())))
+                    .as(each.getKey().substring(0, Math.min(40, each.getKey().length())))
+                    .isEqualTo(ProbeResult.failed(each.getValue()));
+        }
+    }
+
+    @Test
+    void grpcIsServingOrNot() throws Exception {
+        TestingGrpc server = new TestingGrpc();
+        opened.add(server);
+        server.set("obras.v1", 2);
+        String longName = "a".repeat(100);
+        server.set(longName, 1);
+        assertThat(found(new HealthProbe.Grpc(""), server.port())).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(new HealthProbe.Grpc(longName), server.port())).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(new HealthProbe.Grpc("obras.v1"), server.port()))
+                .isEqualTo(ProbeResult.failed("not serving (2)"));
+        assertThat(found(new HealthProbe.Grpc("unheard.of"), server.port()))
+                .isEqualTo(ProbeResult.failed("gRPC status 5"));
+    }
+
+    @Test
+    void whatTheServerSaysFirstIsHeardHoweverSoonItComes() throws Exception {
+        TestingGrpc server = new TestingGrpc();
+        opened.add(server);
+        Set<ProbeResult> found = new HashSet<>();
+        for (int i = 0; i < 200; i++) {
+            List<CompletionStage<ProbeResult>> under = new ArrayList<>();
+            for (int at = 0; at < 6; at++) {
+                under.add(prober.probe(instance(new HealthProbe.Grpc(""), "127.0.0.1", server.port())));
+            }
+            for (CompletionStage<ProbeResult> each : under) {
+                found.add(each.toCompletableFuture().get(10, TimeUnit.SECONDS));
+            }
+        }
+        assertThat(found).containsExactly(ProbeResult.PASSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "HTTP/1.1 200 OK\r\n\r\n",
+                "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0",
+                "\u00ff\u00ff\u00ff\u0004\0\0\0\0\0"
+            })
+    void whatSpeaksNoHttp2FailsAsGrpc(String answer) throws Exception {
+        assertThat(found(new HealthProbe.Grpc(""), says(answer)).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
+    }
+
+    @Test
+    void checkByTlsIsOneOfTheSameThingsWhateverTheCertificate(@TempDir Path folder) throws Exception {
+        KeyManagerFactory keys = TestingCertificate.make(folder);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        ServerSocketFactory servers = context.getServerSocketFactory();
+        InetAddress here = InetAddress.getLoopbackAddress();
+        HealthProbe http = new HealthProbe.Http("/", "");
+        int works = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 200 OK\r\n\r\n");
+        int fails = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 503 Busy\r\n\r\n");
+        assertThat(foundByTls(http, works)).isEqualTo(ProbeResult.PASSED);
+        assertThat(foundByTls(http, fails)).isEqualTo(ProbeResult.failed("HTTP 503"));
+        assertThat(foundByTls(new HealthProbe.Tcp(), works)).isEqualTo(ProbeResult.PASSED);
+        TestingGrpc grpc = new TestingGrpc(SslContextBuilder.forServer(keys)
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        ApplicationProtocolNames.HTTP_2))
+                .build());
+        opened.add(grpc);
+        grpc.set("obras.v1", 2);
+        assertThat(foundByTls(new HealthProbe.Grpc(""), grpc.port())).isEqualTo(ProbeResult.PASSED);
+        assertThat(foundByTls(new HealthProbe.Grpc("obras.v1"), grpc.port()))
+                .isEqualTo(ProbeResult.failed("not serving (2)"));
+    }
+
+    @Test
+    void whatSpeaksNoTlsFailsByTls() throws Exception {
+        for (HealthProbe probe :
+                List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
+            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("no TLS"));
+            assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no answer within 700 ms"));
+        }
+    }
+
+    @Test
+    void addressThatMayNotBeAskedIsNotAsked() throws Exception {
+        try (NettyProber careful = new NettyProber(new ProbeTargets(List.of(), List.of(), false), 8)) {
+            int port = says("HTTP/1.1 200 OK\r\n\r\n");
+            for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
+                ProbeResult finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
+                assertThat(finding.outcome()).as(host).isEqualTo(CheckResponse.Outcome.UNKNOWN);
+                assertThat(finding.barred()).as(host).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void moreChecksThanMayBeUnderWayAreNotMade() throws Exception {
+        int port = says("");
+        List<java.util.concurrent.CompletableFuture<ProbeResult>> under = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            under.add(prober.probe(instance(new HealthProbe.Http("/", ""), "127.0.0.1", port))
+                    .toCompletableFuture());
+        }
+        int unknown = 0;
+        for (var each : under) {
+            unknown += each.get(10, TimeUnit.SECONDS).outcome() == CheckResponse.Outcome.UNKNOWN ? 1 : 0;
+        }
+        assertThat(unknown).isEqualTo(4);
+        assertThat(found(new HealthProbe.Tcp(), port)).as("room again").isEqualTo(ProbeResult.PASSED);
+    }
+
+    @Test
+    void slowResolverSaysNothingOfTheInstanceAndIsNotAskedForChecksThatAreOver() throws Exception {
+        Semaphore answers = new Semaphore(0);
+        Set<String> asked = ConcurrentHashMap.newKeySet();
+        NettyProber.Resolver resolver = name -> {
+            asked.add(name);
+            if (name.startsWith("slow")) {
+                answers.acquireUninterruptibly();
+            }
+            return List.of(InetAddress.getLoopbackAddress());
+        };
+        int port = says("");
+        HealthProbe tcp = new HealthProbe.Tcp();
+        HealthCheck brief = HealthCheck.of(tcp).withTimeout(Duration.ofMillis(20));
+        try (NettyProber slow = new NettyProber(HERE, 8, resolver)) {
+            for (int i = 0; i < 5; i++) {
+                assertThat(found(slow, instance(tcp, "slow" + i, port).withCheck(brief)))
+                        .isEqualTo(ProbeResult.unknown("the host name wasn't looked up in time"));
+            }
+            answers.release(5);
+            assertThat(found(slow, instance(tcp, "quick", port))).isEqualTo(ProbeResult.PASSED);
+            assertThat(asked).as("one for each thread, and the last").hasSizeLessThanOrEqualTo(3);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.OntologyParser;
+import io.tagbahn.semantics.RdfFormat;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** An index that is kept up to date, also where that fails for a moment. */
+class LiveIndexTest {
+
+    private static final String NS = "http://example.org/works#";
+
+    private boolean failing;
+    private final List<String> read = new ArrayList<>();
+    private final LiveIndex index = new LiveIndex(Closure.empty(), Runnable::run, task -> {}, entry -> {
+        if (failing) {
+            throw new OutOfMemoryError("told by a test");
+        }
+        read.add(entry);
+        return Tag.parse(entry);
+    });
+
+    private static Closure closure() {
+        return Closure.of(List.of(new OntologyParser()
+                .parse(
+                        new Iri("http://example.org/works"),
+                        RdfFormat.TURTLE,
+                        ("<" + NS + "Book> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + NS + "Work> .")
+                                .getBytes(StandardCharsets.UTF_8))));
+    }
+
+    @Test
+    void whatCouldNotBeWorkedInIsWorkedInLater() {
+        index.added(List.of(NS + "a", NS + "b"));
+        failing = true;
+        assertThatThrownBy(index::current).isInstanceOf(OutOfMemoryError.class);
+        index.removed(List.of(NS + "b"));
+        index.added(List.of(NS + "c"));
+        failing = false;
+        assertThat(index.current().size()).as("a and c: b has gone since").isEqualTo(2);
+    }
+
+    @Test
+    void whatWentAndCameBackIsNotReadAgain() {
+        index.added(List.of(NS + "a", NS + "b"));
+        assertThat(index.current().size()).isEqualTo(2);
+        index.removed(List.of(NS + "a", NS + "b", "a name"));
+        index.added(List.of(NS + "a"));
+        assertThat(index.current().size()).isEqualTo(1);
+        assertThat(read).containsExactly(NS + "a", NS + "b");
+    }
+
+    @Test
+    void closureThatCouldNotBeTakenInLeavesTheOneBefore() {
+        index.added(List.of(NS + "a"));
+        failing = true;
+        assertThatThrownBy(() -> index.compile(closure())).isInstanceOf(OutOfMemoryError.class);
+        failing = false;
+        assertThat(index.closure().version()).isEqualTo(Closure.empty().version());
+        index.compile(closure());
+        index.added(List.of(NS + "b"));
+        assertThat(index.closure().version()).isEqualTo(closure().version());
+        assertThat(index.current().size()).isEqualTo(2);
+    }
+
+    @Test
+    void changesKeepTheirOrderWhereTheJournalRunsOver() {
+        index.added(IntStream.rangeClosed(0, LiveIndex.JOURNAL_MAX)
+                .mapToObj(i -> NS + i)
+                .toList());
+        index.removed(List.of(NS + 1, NS + 2));
+        index.added(List.of(NS + 2));
+
+        assertThat(index.current().size()).isEqualTo(LiveIndex.JOURNAL_MAX);
+        assertThat(index.current().holds(NS + 1)).isFalse();
+    }
+
+    @Test
+    void indexHoldsTheVeryTextsOfTheStore() {
+        String entry = "<urn:a> <urn:b> \"c> <d\"@en";
+        index.added(List.of(entry));
+
+        MatchQuery query = new MatchQuery(TagPattern.parse("* * \"c> <d\"@en"), MatchMode.ANY, false, false, 10);
+        assertThat(index.current().match(query).matches())
+                .singleElement()
+                .extracting(Match::tag)
+                .isSameAs(entry);
+    }
+}

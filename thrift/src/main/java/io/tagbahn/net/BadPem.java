@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.net;
+
+import java.nio.file.Path;
+
+/** A file of certificates or keys is not there, not readable, or not what it should be; the message says what. */
+public final class BadPem extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    BadPem(Path file, String why) {
+        super(file + ": " + why);
+    }
+
+    BadPem(Path file, Throwable cause) {
+        super(file + ": " + cause, cause);
+    }
+}

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.net;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import io.netty.util.concurrent.ThreadAwareExecutor;
+import io.tagbahn.rpc.Deadlines;
+import io.tagbahn.rpc.PollPause;
+import io.tagbahn.rpc.RpcLimits;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The event-loop threads, and the clock, that servers and clients share. */
+public final class EventLoops implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
+    private static final Duration CLOSE_BOUND = Duration.ofSeconds(5);
+
+    /** Host names looked up at a time: one that hangs does not hold up another. */
+    private static final int LOOKUP_THREADS_MAX = 4;
+
+    /** Lookups that wait for their turn; more fail, and are tried again with the next connection. */
+    private static final int LOOKUPS_WAITING_MAX = 1_000;
+
+    private static final int LOOKUP_IDLE_SECONDS = 10;
+
+    private final MultiThreadIoEventLoopGroup group;
+    private final LongSupplier nanoTicker;
+    private final Map<EventLoop, Deadlines> deadlines = new ConcurrentHashMap<>();
+    private final Map<ThreadAwareExecutor, LoopTimes> times = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor lookupThreads;
+    private final HostLookup hostLookup;
+    private final PollPause pause;
+
+    private EventLoops(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
+        this.pause = pause;
+        this.nanoTicker = nanoTicker;
+        IoHandlerFactory nio = NioIoHandler.newFactory();
+        this.group = new Group(threads, new DefaultThreadFactory(name, true), loop -> {
+            LoopTimes timesOfLoop = new LoopTimes(nanoTicker);
+            times.put(loop, timesOfLoop);
+            return new TimedIo(nio.newHandler(loop), timesOfLoop, pause);
+        });
+        this.lookupThreads = new ThreadPoolExecutor(
+                LOOKUP_THREADS_MAX,
+                LOOKUP_THREADS_MAX,
+                LOOKUP_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(LOOKUPS_WAITING_MAX),
+                new DefaultThreadFactory(name + "-lookup", true));
+        lookupThreads.allowCoreThreadTimeOut(true);
+        this.hostLookup = new HostLookup(InetAddress::getAllByName, lookupThreads);
+    }
+
+    /**
+     * Starts the loops.
+     *
+     * @param name what the (daemon) threads are called, with a number behind it
+     * @param threads 1..1024
+     * @param nanoTicker monotonic nanoseconds, {@code System::nanoTime}
+     */
+    public static EventLoops start(String name, int threads, LongSupplier nanoTicker) {
+        return start(name, threads, nanoTicker, PollPause.none());
+    }
+
+    /** Starts loops that pause at times. */
+    public static EventLoops start(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
+        RpcLimits.check("threads", threads, 1, 1024);
+        return new EventLoops(name, threads, nanoTicker, pause);
+    }
+
+    /** The loops themselves, for servers of other protocols. */
+    public EventLoopGroup group() {
+        return group;
+    }
+
+    /** The deadlines kept by the loop whose turn it is. */
+    public Deadlines nextDeadlines() {
+        return deadlines.computeIfAbsent(group.next(), loop -> new Deadlines(loop, nanoTicker));
+    }
+
+    /** What a loop of these does with its time. */
+    public LoopTimes times(EventLoop loop) {
+        return Objects.requireNonNull(times.get(loop));
+    }
+
+    public PollPause pause() {
+        return pause;
+    }
+
+    public HostLookup hostLookup() {
+        return hostLookup;
+    }
+
+    /** Monotonic nanoseconds. */
+    public LongSupplier nanoTicker() {
+        return nanoTicker;
+    }
+
+    /** Stops the threads, whatever still runs on them. Close servers and clients before. */
+    @Override
+    public void close() {
+        hostLookup.close();
+        lookupThreads.shutdownNow();
+        var ended = group.shutdownGracefully(0, CLOSE_BOUND.toMillis() / 2, TimeUnit.MILLISECONDS);
+        try {
+            if (!ended.await(CLOSE_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("event loops did not end within {}", CLOSE_BOUND);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Loops that poll between their tasks. Netty's own leave sockets unread for a second while tasks keep coming. */
+    private static final class Group extends MultiThreadIoEventLoopGroup {
+        private static final long TASKS_MILLIS_MAX = 1;
+
+        Group(int threads, ThreadFactory factory, IoHandlerFactory io) {
+            super(threads, factory, io);
+        }
+
+        @Override
+        protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
+            return new SingleThreadIoEventLoop(
+                    this, executor, io, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.net;
+
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoRegistration;
+import io.tagbahn.rpc.PollPause;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The polling of an event loop, with a look at the clock before and behind it, and its {@link PollPause}. */
+final class TimedIo implements IoHandler {
+
+    private final IoHandler io;
+    private final LoopTimes times;
+    private final PollPause pause;
+    private final Timed timed = new Timed();
+    private volatile @Nullable Thread pausing;
+
+    TimedIo(IoHandler io, LoopTimes times, PollPause pause) {
+        this.pause = pause;
+        this.io = io;
+        this.times = times;
+    }
+
+    @Override
+    public void initialize() {
+        io.initialize();
+    }
+
+    @Override
+    public int run(IoHandlerContext context) {
+        timed.context = context;
+        timed.activeNanos = 0;
+        long nowNanos = times.roundBegins();
+        timed.maySleep = times.maySleep();
+        long pauseNanos = pause.nanos(times.sleptNanos(), nowNanos);
+        if (pauseNanos > 0) {
+            pause(pauseNanos);
+        }
+        try {
+            return io.run(timed);
+        } finally {
+            times.roundEnded(timed.activeNanos);
+        }
+    }
+
+    /** Timers may be late by it, tasks are not: one that comes after the look at them finds the thread, and wakes it. */
+    private void pause(long nanos) {
+        pausing = Thread.currentThread();
+        if (timed.canBlock()) {
+            LockSupport.parkNanos(nanos);
+        }
+        pausing = null;
+    }
+
+    @Override
+    public void prepareToDestroy() {
+        io.prepareToDestroy();
+    }
+
+    @Override
+    public void destroy() {
+        io.destroy();
+    }
+
+    @Override
+    public IoRegistration register(IoHandle handle) throws Exception {
+        return io.register(handle);
+    }
+
+    @Override
+    public void wakeup() {
+        io.wakeup();
+        LockSupport.unpark(pausing);
+    }
+
+    @Override
+    public boolean isCompatible(Class<? extends IoHandle> handleType) {
+        return io.isCompatible(handleType);
+    }
+
+    /** The loop as the polling sees it; it is told what part of its time was work. */
+    private static final class Timed implements IoHandlerContext {
+
+        private static final long ROUNDING_NANOS = 500_000;
+
+        private IoHandlerContext context = new Never();
+        private long activeNanos;
+        private boolean maySleep;
+
+        @Override
+        public boolean canBlock() {
+            return maySleep && context.canBlock();
+        }
+
+        /** Netty rounds it to the nearest millisecond, and spins through the last half before each timer: here, up. */
+        @Override
+        public long delayNanos(long currentTimeNanos) {
+            long nanos = context.delayNanos(currentTimeNanos);
+            return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // "never" stays as it is
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return context.deadlineNanos();
+        }
+
+        @Override
+        public void reportActiveIoTime(long nanos) {
+            activeNanos += nanos;
+            context.reportActiveIoTime(nanos);
+        }
+
+        @Override
+        public boolean shouldReportActiveIoTime() {
+            return true;
+        }
+    }
+
+    /** Before the first round. */
+    private static final class Never implements IoHandlerContext {
+
+        @Override
+        public boolean canBlock() {
+            return false;
+        }
+
+        @Override
+        public long delayNanos(long currentTimeNanos) {
+            return 0;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return -1;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.rpc.codec;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.apache.thrift.protocol.TProtocolException;
+
+/**
+ * The bytes of a message that is being read, through a window that is a plain array.
+ *
+ * <p>A buffer checks its life and its bounds at every access, and compilers copy those checks into the reading of every
+ * field of every struct. Here it is asked once for each window.
+ */
+final class MessageInput {
+
+    static final int WINDOW_BYTES = 8192;
+
+    private final byte[] window = new byte[WINDOW_BYTES];
+    private final MethodNames names = new MethodNames();
+    private ByteBuf source = Unpooled.EMPTY_BUFFER;
+    private int at;
+    private int end;
+    /** Bytes of the message behind the window. */
+    private int behind;
+
+    /** Begins with a message, which ends where the buffer does. The buffer is read ahead of what is taken from here. */
+    void open(ByteBuf message) {
+        source = message;
+        at = 0;
+        end = 0;
+        behind = message.readableBytes();
+        slide();
+    }
+
+    /** Lets go of the buffer. */
+    void close() {
+        source = Unpooled.EMPTY_BUFFER;
+        at = end;
+        behind = 0;
+    }
+
+    int bytesLeft() {
+        return end - at + behind;
+    }
+
+    /** Brings so many bytes into the window, or as many of them as it holds; refuses where the message has fewer. */
+    private void require(int bytes) throws TProtocolException {
+        if (end - at < bytes) {
+            fetch(bytes);
+        }
+    }
+
+    private void fetch(int bytes) throws TProtocolException {
+        if (bytesLeft() < bytes) {
+            throw new TProtocolException(
+                    TProtocolException.SIZE_LIMIT, "ends " + (bytes - bytesLeft()) + " bytes early");
+        }
+        slide();
+    }
+
+    private void slide() {
+        int kept = end - at;
+        int more = Math.min(behind, WINDOW_BYTES - kept);
+        System.arraycopy(window, at, window, 0, kept);
+        source.readBytes(window, kept, more);
+        at = 0;
+        end = kept + more;
+        behind -= more;
+    }
+
+    byte readByte() throws TProtocolException {
+        require(1);
+        return window[at++];
+    }
+
+    /** Big-endian, like the longer numbers. */
+    short readShort() throws TProtocolException {
+        require(Short.BYTES);
+        int from = at;
+        at = from + Short.BYTES;
+        return (short) (window[from] << 8 | (window[from + 1] & 0xFF));
+    }
+
+    int readInt() throws TProtocolException {
+        require(Integer.BYTES);
+        int from = at;
+        at = from + Integer.BYTES;
+        return window[from] << 24
+                | (window[from + 1] & 0xFF) << 16
+                | (window[from + 2] & 0xFF) << 8
+                | (window[from + 3] & 0xFF);
+    }
+
+    long readLong() throws TProtocolException {
+        return (long) readInt() << 32 | Integer.toUnsignedLong(readInt());
+    }
+
+    byte[] readBytes(int bytes) throws TProtocolException {
+        require(bytes);
+        byte[] copy = new byte[bytes];
+        int here = Math.min(bytes, end - at);
+        System.arraycopy(window, at, copy, 0, here);
+        source.readBytes(copy, here, bytes - here);
+        at += here;
+        behind -= bytes - here;
+        return copy;
+    }
+
+    /** Refuses bytes that are not UTF-8. */
+    String readText(int bytes) throws TProtocolException {
+        if (bytes > WINDOW_BYTES) {
+            return decoded(readBytes(bytes), 0, bytes);
+        }
+        require(bytes);
+        at += bytes;
+        return decoded(window, at - bytes, bytes);
+    }
+
+    private static String decoded(byte[] source, int from, int bytes) throws TProtocolException {
+        String text = new String(source, from, bytes, StandardCharsets.UTF_8);
+        // Decoding puts U+FFFD where the bytes are not UTF-8; where it was sent as such, it encodes to the same bytes.
+        if (text.indexOf('\uFFFD') >= 0
+                && !Arrays.equals(
+                        text.getBytes(StandardCharsets.UTF_8), Arrays.copyOfRange(source, from, from + bytes))) {
+            throw new TProtocolException(TProtocolException.INVALID_DATA, "string that is not UTF-8");
+        }
+        return text;
+    }
+
+    /** A text of at most {@link MethodNames#BYTES_MAX} bytes that is likely to have come before. */
+    String readName(int bytes) throws TProtocolException {
+        require(bytes);
+        String known = names.find(window, at, bytes);
+        if (known == null) {
+            return names.add(readText(bytes));
+        }
+        at += bytes;
+        return known;
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** How long calls count as having waited to be read. */
+class BacklogTest {
+
+    private static final long MILLI = 1_000_000;
+
+    private long nowNanos;
+    private final LoopTimes loop = new LoopTimes(() -> nowNanos);
+    private final Backlog backlog = new Backlog(loop, () -> nowNanos);
+
+    /** Twenty rounds in which more is there than is read, and the answers to that fill the connection. */
+    private long waitedMillisAfterRounds(long sleepMillis, long workMillis) {
+        for (int round = 0; round < 20; round++) {
+            loop.roundBegins();
+            nowNanos += sleepMillis * MILLI;
+            backlog.readingChanged(true);
+            backlog.received(1 << 16, true);
+            backlog.readingChanged(false);
+            nowNanos += workMillis * MILLI;
+            loop.roundEnded(workMillis * MILLI);
+        }
+        return (nowNanos - backlog.sinceNanos()) / MILLI;
+    }
+
+    @Test
+    void longAnswersHideNoOverload() {
+        assertThat(waitedMillisAfterRounds(0, 30)).isEqualTo(600);
+    }
+
+    @Test
+    void slowReaderIsNoOverload() {
+        assertThat(waitedMillisAfterRounds(29, 1)).isEqualTo(1);
+    }
+
+    @Test
+    void pollThatIsHeldUpAfterLongWorkIsNoSleep() {
+        nowNanos += 500 * MILLI;
+        assertThat(waitedMillisAfterRounds(2, 30)).isEqualTo(500 + 20 * 32);
+    }
+
+    /** A round that reads a full buffer and works on it for a millisecond; tells how long the bytes seem to have waited. */
+    private long waitedMillisOfFullRead(long sleepMillis, int bytes) {
+        loop.roundBegins();
+        nowNanos += sleepMillis * MILLI;
+        backlog.received(bytes, true);
+        long waitedNanos = nowNanos - backlog.sinceNanos();
+        nowNanos += MILLI;
+        loop.roundEnded(MILLI);
+        return waitedNanos / MILLI;
+    }
+
+    @Test
+    void callAsLongAsTheBufferLeavesNoWaitToTheNext() {
+        waitedMillisOfFullRead(0, 112);
+
+        assertThat(waitedMillisOfFullRead(10_000, 112)).isZero();
+    }
+
+    @Test
+    void norWhereOthersKeepTheLoopAwake() {
+        waitedMillisOfFullRead(0, 112);
+        for (int round = 0; round < 1_000; round++) {
+            loop.roundBegins();
+            nowNanos += MILLI;
+            loop.roundEnded(MILLI);
+        }
+
+        assertThat(waitedMillisOfFullRead(0, 112)).isEqualTo(1);
+    }
+
+    @Test
+    void connectionThatIsAlwaysFullWaitsAsLongAsKernelsHoldBytes() {
+        int readsPerMark = Backlog.MARK_BYTES >> 16;
+        for (long read = 0; read < 10_000; read++) {
+            assertThat(waitedMillisOfFullRead(0, 1 << 16)).isBetween(Math.min(read, readsPerMark), 2L * readsPerMark);
+        }
+    }
+}
