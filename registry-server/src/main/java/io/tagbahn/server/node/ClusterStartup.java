@@ -25,6 +25,7 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.MemberFiles;
 import io.tagbahn.server.ring.RingMember;
+import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.WatchHub;
 import java.net.InetSocketAddress;
@@ -73,7 +74,7 @@ record ClusterStartup(
         NodeConfig config = basis.config();
         Node.Sources sources = basis.sources();
         Membership membership = membership(joining);
-        ThreadScheduler timer = opened.add(new ThreadScheduler("cluster-timer"));
+        ThreadScheduler timer = opened.add(new ThreadScheduler("cluster-timer", Span::carried));
         RpcClientConfig links = links();
         Cluster cluster = opened.add(new Cluster(
                 basis.id(),

@@ -10,6 +10,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.protocol.LoggedChange;
+import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,7 +81,7 @@ public final class WatchHub implements AutoCloseable {
 
     /** @param cluster is asked like by any caller */
     public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker) {
-        this(cluster, terms, ticker, new ThreadScheduler("watches"));
+        this(cluster, terms, ticker, new ThreadScheduler("watches", Span::carried));
     }
 
     private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, ThreadScheduler thread) {
