@@ -58,7 +58,7 @@ final class OntologyMirror {
      * @param listener is told again where it fails
      * @param failureListener called instead of the listener if the reasoner fails on a version
      */
-    OntologyCopy(
+    OntologyMirror(
             ClientRuntime runtime,
             Duration every,
             Executor compiling,

@@ -64,9 +64,9 @@ public final class SemanticCopy implements AutoCloseable {
     /** Parses ontologies and waits for the reasoner, so that queries are answered meanwhile. */
     private final ThreadPoolExecutor compiler = singleThread("tagbahn-client-ontologies");
 
-    private final EntryCopy entries;
-    private final Optional<OntologyCopy> ontologies;
-    private final Map<MatchQuery, HeldAnswer> held = new ConcurrentHashMap<>();
+    private final CatalogMirror entries;
+    private final Optional<OntologyMirror> ontologies;
+    private final Map<MatchQuery, LiveQuery> held = new ConcurrentHashMap<>();
 
     /** Completes when the tags have arrived and the first ontology version has been compiled or has failed. */
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -86,7 +86,7 @@ public final class SemanticCopy implements AutoCloseable {
                 (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
         this.ontologies = given.isPresent()
                 ? Optional.empty()
-                : Optional.of(new OntologyCopy(
+                : Optional.of(new OntologyMirror(
                         runtime,
                         ONTOLOGIES_EVERY,
                         compiler,
@@ -323,8 +323,8 @@ public final class SemanticCopy implements AutoCloseable {
     @Override
     public void close() {
         entries.close();
-        ontologies.ifPresent(OntologyCopy::close);
-        held.values().forEach(HeldAnswer::close);
+        ontologies.ifPresent(OntologyMirror::close);
+        held.values().forEach(LiveQuery::close);
         compiler.shutdownNow();
         thread.shutdownNow();
     }

@@ -121,7 +121,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private int ask(RegistryClient client, CaseStudy study, List<HostPort> addresses) {
-        Terms terms = study.terms();
+        TermExpander terms = study.terms();
         narrate("", "Which services offer horror works? Query: " + study.question(), "");
         MatchQuery query = MatchQuery.of(study.pattern()).explained();
         DiscoveryReport found = SemanticReport.of(client, query, Optional.empty());
@@ -130,7 +130,7 @@ public final class DemoCommand implements Callable<Integer> {
         } else {
             found.print(environment, terms);
             narrate("", "The registry inferred these matches.");
-            Discovery local = Inferred.of(SemanticIndex.over(client, Reasoning.rdfs()), query);
+            DiscoveryReport local = SemanticReport.of(SemanticIndex.over(client, Reasoning.rdfs()), query);
             boolean same = local.matches().equals(found.matches());
             narrate("The client then listed all tags, ran Jena's RDFS reasoner, and found "
                     + (same ? "the same hosts." : "a different result: " + local.json()));

@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
 public final class DiscoverCommand implements Callable<Integer> {
 
     /** The process that infers. */
-    enum Inference {
+    public enum Inference {
         REGISTRY,
         CLIENT;
 
@@ -64,7 +64,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     }
 
     /** The values of {@code --mode}. */
-    enum Mode {
+    public enum Mode {
         SPECIALISE(MatchMode.SPECIALISE),
         COVER(MatchMode.COVER),
         ANY(MatchMode.ANY);
@@ -169,9 +169,9 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         Optional<Locality> here = Optional.ofNullable(near).map(DiscoverCommand::place);
         // Read files first, so that a broken one is reported even if the query would find nothing.
-        List<Ontology> documents = Ontologies.read(ontologies);
+        List<Ontology> documents = OntologyLoader.read(ontologies);
         Optional<Reasoning> reasoning = reasoner.reasoning();
-        Discovery found;
+        DiscoveryReport found;
         try (RegistryClient client = registry.connect(environment)) {
             found = byName(client).and(byTags(client, terms));
             if (!queries.isEmpty()) {
@@ -206,11 +206,12 @@ public final class DiscoverCommand implements Callable<Integer> {
         return inference == Inference.CLIENT ? Optional.of(SemanticIndex.over(client)) : Optional.empty();
     }
 
-    private static Discovery semantic(
+    private static DiscoveryReport semantic(
             RegistryClient client, List<MatchQuery> queries, Optional<SemanticIndex> index, Optional<Locality> here) {
-        Discovery found = Discovery.NOTHING;
+        DiscoveryReport found = DiscoveryReport.NOTHING;
         for (MatchQuery query : queries) {
-            found = found.and(index.isPresent() ? Inferred.of(index.get(), query) : Inferred.of(client, query, here));
+            found = found.and(
+                    index.isPresent() ? SemanticReport.of(index.get(), query) : SemanticReport.of(client, query, here));
         }
         return found;
     }

@@ -43,7 +43,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     }
 
     /** Appends the other result to this one. */
-    Discovery and(Discovery other) {
+    DiscoveryReport and(DiscoveryReport other) {
         List<Found> both = new ArrayList<>(matches);
         both.addAll(other.matches);
         List<String> said = new ArrayList<>(diagnostics);
@@ -66,11 +66,11 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
             entry.addProperty("distance", each.match().distance());
             entry.add(
                     "explanation",
-                    JsonForm.strings(each.match().explanation().stream()
-                            .map(Discovery::axiom)
+                    JsonOutput.strings(each.match().explanation().stream()
+                            .map(DiscoveryReport::axiom)
                             .toList()));
             if (!each.match().derivedSteps().isEmpty()) {
-                entry.add("derived", JsonForm.strings(each.match().derivedSteps()));
+                entry.add("derived", JsonOutput.strings(each.match().derivedSteps()));
             }
             entry.add("instances", instances);
             found.add(entry);
@@ -83,7 +83,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     }
 
     /** Prints the matches to standard output and the warnings to standard error. */
-    void print(Environment environment, Terms terms) {
+    void print(Environment environment, TermExpander terms) {
         printMatches(environment, terms);
         printOddities(environment, terms);
         if (matches.isEmpty()) {
@@ -92,7 +92,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     }
 
     /** Prints the warnings to standard error. */
-    void printOddities(Environment environment, Terms terms) {
+    void printOddities(Environment environment, TermExpander terms) {
         if (degraded) {
             environment.say("some nodes did not respond; the result may be incomplete");
         }
@@ -100,7 +100,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     }
 
     /** Prints the matches only. */
-    void printMatches(Environment environment, Terms terms) {
+    void printMatches(Environment environment, TermExpander terms) {
         for (Found each : matches) {
             print(each, environment.out(), terms);
         }
@@ -110,7 +110,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
         return step.endsWith(Match.DERIVED) ? step.substring(0, step.length() - Match.DERIVED.length()) : step;
     }
 
-    private static void print(Found found, Output out, Terms terms) {
+    private static void print(Found found, Output out, TermExpander terms) {
         Match match = found.match();
         String tag = match.tag();
         out.line(terms.shortened(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">"));

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs a semantic query and converts its result for printing. */
-final class Inferred {
+final class SemanticReport {
 
     private SemanticReport() {}
 
     /** Infers in the client. */
-    static Discovery of(SemanticIndex index, MatchQuery query) {
+    static DiscoveryReport of(SemanticIndex index, MatchQuery query) {
         return of(index.discover(query), query);
     }
 
     /** Infers in the registry. */
-    static Discovery of(RegistryClient client, MatchQuery query, Optional<Locality> near) {
+    static DiscoveryReport of(RegistryClient client, MatchQuery query, Optional<Locality> near) {
         return of(client.semanticDiscover(query, near), query);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.cli;
+package io.tagbahn.cli.command;
 
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
