@@ -150,11 +150,6 @@ public final class CallMeters {
             return adder(outcome).sum();
         }
 
-        /** However they ended. */
-        public long ended() {
-            return outcomes.values().stream().mapToLong(LongAdder::sum).sum();
-        }
-
         /** How long all of them took together. */
         public double seconds() {
             return nanos.sum() / 1e9;

@@ -15,7 +15,6 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.TracedCalls;
-import io.tagbahn.server.edge.Traffic;
 import io.tagbahn.server.edge.dns.DnsServer;
 import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.http.WebResource;
@@ -182,7 +181,7 @@ public final class Node implements AutoCloseable {
                     config,
                     connections.http(),
                     services,
-                    webResources(new Traffic(ThriftMeter.lookups(meters), sources.ticker()), config, services, sources),
+                    webResources(config, services, sources),
                     door,
                     meters,
                     access.tls(),
@@ -226,13 +225,11 @@ public final class Node implements AutoCloseable {
     }
 
     /** What the HTTP port serves besides the registry: a line for each. */
-    private List<WebResource> webResources(Traffic lookups, NodeConfig config, Services services, Sources sources) {
+    private List<WebResource> webResources(NodeConfig config, Services services, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        resources.add(opened.add(new MetricsResource(
-                metrics.metrics(), service::checkReads, metrics::refresh, lookups::isDense, sources.ticker())));
+        resources.add(opened.add(new MetricsResource(metrics.metrics(), service::checkReads, metrics::refresh)));
         resources.add(new VocabularyResource());
-        config.sparql()
-                .ifPresent(terms -> resources.add(opened.add(services.sparql(terms, lookups::isDense, sources))));
+        config.sparql().ifPresent(terms -> resources.add(opened.add(services.sparql(terms, sources))));
         return resources;
     }
 

@@ -9,7 +9,6 @@ import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.WatchService;
-import java.util.function.BooleanSupplier;
 
 /** The front doors of a node, one of each kind, which all its edges share. */
 record Services(
@@ -20,8 +19,8 @@ record Services(
         WatchService watches,
         AccessService access) {
 
-    SparqlResource sparql(SparqlTerms terms, BooleanSupplier isBusy, Node.Sources sources) {
+    SparqlResource sparql(SparqlTerms terms, Node.Sources sources) {
         return new SparqlResource(
-                registry, registrations, meaning, ontologies, terms, isBusy, sources.ticker(), sources.clock());
+                registry, registrations, meaning, ontologies, terms, sources.ticker(), sources.clock());
     }
 }

@@ -68,8 +68,6 @@ class SparqlTest {
                         "127.0.0.1:0",
                         "sparql.copy-age",
                         "0s",
-                        "sparql.duty-percent",
-                        "100",
                         "sparql.rows",
                         "5000",
                         "sparql.rows-held",

@@ -116,15 +116,10 @@ public final class Metrics implements AutoCloseable {
 
     /**
      * Writes all series in a format that Prometheus reads.
-     *
-     * @param between is run between the series of one name and those of the next, while they are collected
      */
-    void write(String contentType, OutputStream out, Runnable between) throws IOException {
+    void write(String contentType, OutputStream out) throws IOException {
         process();
-        MetricSnapshots all = registry.getPrometheusRegistry().scrape(name -> {
-            between.run();
-            return true;
-        });
+        MetricSnapshots all = registry.getPrometheusRegistry().scrape();
         ExpositionFormats.init().findWriter(contentType).write(out, all);
     }
 

@@ -5,7 +5,6 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.server.edge.Pace;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
@@ -23,9 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -48,17 +45,10 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     private static final int IDLE_SECONDS = 60;
 
-    /** The share of its time that the writer works beside many lookups. */
-    private static final int BUSY_DUTY_PERCENT = 10;
-
-    /** So long after a request nothing rests any more: one that is cold or held up would else take seconds. */
-    private static final Duration RESTING_MAX = Duration.ofMillis(200);
-
     private final Metrics metrics;
     private final Consumer<CallContext> entry;
     private final Supplier<CompletionStage<?>> refresh;
-    private final BooleanSupplier isBusy;
-    private final LongSupplier ticker;
+
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), MetricsResource::thread);
 
@@ -70,19 +60,12 @@ public final class MetricsResource implements WebResource, AutoCloseable {
      *
      * @param entry throws where a caller may not read them
      * @param refresh brings up to date what takes other threads to know; done before each answer
-     * @param isBusy whether the node answers many lookups at present
      */
-    public MetricsResource(
-            Metrics metrics,
-            Consumer<CallContext> entry,
-            Supplier<CompletionStage<?>> refresh,
-            BooleanSupplier isBusy,
-            LongSupplier ticker) {
+    public MetricsResource(Metrics metrics, Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
         this.metrics = metrics;
         this.entry = entry;
         this.refresh = refresh;
-        this.isBusy = isBusy;
-        this.ticker = ticker;
+
         writer.allowCoreThreadTimeOut(true);
     }
 
@@ -114,37 +97,28 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         }
         entry.accept(request.context());
         String type = prefersOpenMetrics(request.header("accept").orElse("")) ? OPEN_METRICS_TYPE : TEXT_TYPE;
-        long askedNanos = ticker.getAsLong();
+
         CompletableFuture<?> fresh = refresh.get()
                 .handle((known, error) -> true)
                 .toCompletableFuture()
                 .copy()
                 .completeOnTimeout(true, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        return fresh.thenCompose(known -> written(type, askedNanos));
+        return fresh.thenCompose(known -> written(type));
     }
 
-    private CompletionStage<WebResponse> written(String type, long askedNanos) {
+    private CompletionStage<WebResponse> written(String type) {
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> new WebResponse(200, type, text(type, askedNanos), Map.of()), writer);
+            return CompletableFuture.supplyAsync(() -> new WebResponse(200, type, text(type), Map.of()), writer);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new Overloaded(
                     "too many wait for the metrics", Signal.RETRY_AFTER, Optional.of(Duration.ofSeconds(1))));
         }
     }
 
-    private ByteBuffer text(String type, long askedNanos) {
-        Pace pace = new Pace(ticker);
-        boolean busy = isBusy.getAsBoolean();
-        Runnable rest = () -> {
-            // Others wait behind a writer that rests.
-            if (busy && writer.getQueue().isEmpty() && ticker.getAsLong() - askedNanos < RESTING_MAX.toNanos()) {
-                pace.keep(BUSY_DUTY_PERCENT);
-            }
-        };
-        Text text = new Text(lastBytes + lastBytes / 16, rest);
+    private ByteBuffer text(String type) {
+        Text text = new Text(lastBytes + lastBytes / 16);
         try {
-            metrics.write(type, text, rest);
+            metrics.write(type, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -154,17 +128,9 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     /** An answer while it is written; it isn't copied, and seldom grows: garbage stops all threads. */
     private static final class Text extends ByteArrayOutputStream {
-        private final Runnable between;
 
-        Text(int bytesExpected, Runnable between) {
+        Text(int bytesExpected) {
             super(bytesExpected);
-            this.between = between;
-        }
-
-        @Override
-        public synchronized void write(byte[] bytes, int from, int length) {
-            between.run();
-            super.write(bytes, from, length);
         }
 
         synchronized ByteBuffer written() {

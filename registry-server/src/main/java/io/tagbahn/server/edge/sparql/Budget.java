@@ -5,10 +5,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.server.edge.Pace;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.jena.query.QueryCancelledException;
 import org.jspecify.annotations.Nullable;
@@ -29,35 +27,23 @@ final class Budget {
 
     private static final int STEPS_PER_LOOK = 64;
 
-    /** Work from which on a query counts as heavy. */
-    private static final Duration HEAVY = Duration.ofMillis(50);
-
-    /** Beside lookups, a query that is not heavy yet may work so many times as much as one that is. */
-    private static final int LIGHT_TIMES = 5;
-
     private final SparqlTerms terms;
     private final LongSupplier ticker;
     private final Duration time;
     private final long endNanos;
-    private final Pace pace;
-    private final BooleanSupplier isBusy;
-    private long workedNanos;
-    private boolean gaveWay;
+
     private int steps;
     private long held;
     private long chars;
     private @Nullable RegistryException failure;
 
-    /**
-     * @param isBusy whether the node answers many lookups at present
-     * @param time that the query may take from now on
-     */
-    Budget(SparqlTerms terms, BooleanSupplier isBusy, LongSupplier ticker, Duration time) {
-        this.isBusy = isBusy;
+    /** @param time that the query may take from now on */
+    Budget(SparqlTerms terms, LongSupplier ticker, Duration time) {
+
         this.terms = terms;
         this.ticker = ticker;
         this.time = time;
-        this.pace = new Pace(ticker);
+
         this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
@@ -77,14 +63,6 @@ final class Budget {
         }
     }
 
-    /** The same in work that other queries wait for and later ones are spared: it never counts as heavy. */
-    void stepForAll() {
-        if (isTimeToLook()) {
-            checkTime();
-            pace.keep(terms.dutyPercent());
-        }
-    }
-
     private boolean isTimeToLook() {
         if (failure != null) {
             throw new QueryCancelledException();
@@ -95,26 +73,11 @@ final class Budget {
 
     /** To be called before what may take as long as thousands of steps. */
     void look() {
-        checkTime();
-        int percent = dutyPercent();
-        gaveWay |= percent < terms.dutyPercent();
-        workedNanos += pace.keep(percent);
-    }
 
-    /** The share of its time that the query may work at present. */
-    int dutyPercent() {
-        int busyPercent = terms.busyDutyPercent() * (workedNanos < HEAVY.toNanos() ? LIGHT_TIMES : 1);
-        return busyPercent < terms.dutyPercent() && isBusy.getAsBoolean() ? busyPercent : terms.dutyPercent();
-    }
-
-    private void checkTime() {
         if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
                     "the query took longer than " + time.toMillis()
-                            + " ms: ask for less at a time, or begin with what narrows it most"
-                            + (gaveWay
-                                    ? "; it gave way to lookups (sparql.busy-duty-percent): a quieter node has more time"
-                                    : ""),
+                            + " ms: ask for less at a time, or begin with what narrows it most",
                     Signal.STOP,
                     Optional.empty()));
         }

@@ -93,7 +93,7 @@ final class RegistryReader {
         boolean degraded = false;
         long bytes = 0;
         do {
-            budget.stepForAll();
+            budget.step();
             RegistrationsPage page = BlockingCalls.within(
                     services.registrations().registrations(cursor, OptionalInt.of(PAGE), within(context, budget)),
                     left(budget));

@@ -110,7 +110,7 @@ final class RegistrySnapshot {
             Set<String> services = new TreeSet<>();
             Set<String> tags = new LinkedHashSet<>();
             for (RegistrationView registered : read.registrations()) {
-                budget.stepForAll();
+                budget.step();
                 services.add(registered.instance().serviceName().value());
                 tags.addAll(registered.tags());
                 add(new DescribedResource.OfInstance(
@@ -120,7 +120,7 @@ final class RegistrySnapshot {
                 add(new DescribedResource.OfService(RegistryVocabulary.service(name), name));
             }
             for (String tag : tags) {
-                budget.stepForAll();
+                budget.step();
                 add(new DescribedResource.OfTag(RegistryVocabulary.tag(tag), tag));
             }
             isPrepared = true;
@@ -171,7 +171,7 @@ final class RegistrySnapshot {
         Map<Node, List<Node>> index = new HashMap<>();
         for (DescribedResource thing : things(budget).values()) {
             if (thing.has(predicate)) {
-                budget.stepForAll();
+                budget.step();
                 thing.tell((subject, property, object) -> {
                     if (property.equals(predicate)) {
                         index.computeIfAbsent(object, value -> new ArrayList<>(1))
@@ -207,7 +207,7 @@ final class RegistrySnapshot {
         if (!isInferred) {
             tagTermsAnswering.clear();
             for (Node each : tagTerms(budget)) {
-                budget.stepForAll();
+                budget.step();
                 for (Node answered : answeredBy(each)) {
                     tagTermsAnswering
                             .computeIfAbsent(answered, unused -> new ArrayList<>(1))

@@ -32,7 +32,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.jena.query.Query;
 import org.slf4j.Logger;
@@ -61,23 +60,21 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     private final SemanticService meaning;
     private final OntologyGraphs ontologies;
     private final SparqlTerms terms;
-    private final BooleanSupplier isBusy;
+
     private final LongSupplier ticker;
     private final ThreadPoolExecutor threads;
 
-    /** @param isBusy whether the node answers many lookups at present */
     public SparqlResource(
             RegistryService registry,
             RegistrationsService registrations,
             SemanticService meaning,
             OntologyService ontologies,
             SparqlTerms terms,
-            BooleanSupplier isBusy,
             LongSupplier ticker,
             InstantSource clock) {
         this.meaning = meaning;
         this.terms = terms;
-        this.isBusy = isBusy;
+
         this.ticker = ticker;
         this.ontologies = new OntologyGraphs(ontologies, terms);
         this.reader = new RegistryReader(
@@ -168,7 +165,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
             throw busy(); // whoever asked has waited for as long as an answer may take
         }
         Jena.start();
-        Budget budget = new Budget(terms, isBusy, ticker, time);
+        Budget budget = new Budget(terms, ticker, time);
         try {
             WebResponse response = answered(request, context, budget);
             budget.failure().ifPresent(failure -> {

@@ -16,8 +16,6 @@ import java.time.Duration;
  * @param copyAge how old the copy of the registry may be that a query is answered from
  * @param copyBytes memory for that copy, about
  * @param ontologyTriples of all ontologies that are kept to be queried
- * @param dutyPercent the share of time that a thread works on a query; the rest it leaves to others
- * @param busyDutyPercent the same for a heavy query while the node answers many lookups, where that is less
  */
 public record SparqlTerms(
         Duration time,
@@ -29,9 +27,7 @@ public record SparqlTerms(
         int rowsHeld,
         Duration copyAge,
         long copyBytes,
-        int ontologyTriples,
-        int dutyPercent,
-        int busyDutyPercent) {
+        int ontologyTriples) {
 
     public SparqlTerms {
         atLeast(1, "time", time.toMillis());
@@ -44,8 +40,6 @@ public record SparqlTerms(
         atLeast(0, "copyAge", copyAge.toMillis());
         atLeast(1, "copyBytes", copyBytes);
         atLeast(0, "ontologyTriples", ontologyTriples);
-        atLeast(1, "dutyPercent", dutyPercent);
-        atLeast(1, "busyDutyPercent", busyDutyPercent);
     }
 
     public static SparqlTerms defaults() {
@@ -59,9 +53,7 @@ public record SparqlTerms(
                 200_000,
                 Duration.ofSeconds(2),
                 256L * 1024 * 1024,
-                500_000,
-                25,
-                3);
+                500_000);
     }
 
     private static void atLeast(long least, String name, long value) {

@@ -8,10 +8,8 @@ import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.CallMeters.Outcome;
 import io.tagbahn.wire.WireErrors;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +39,6 @@ public final class ThriftMeter implements RpcService.CallListener {
      */
     public static RpcService metered(RpcService service, CallMeters meters, LongSupplier ticker) {
         return service.observed(method -> new ThriftMeter(meters, method, ticker));
-    }
-
-    /** Tells how many lookups have ended, in all. */
-    public static LongSupplier lookups(CallMeters meters) {
-        List<CallMeters.Meter> ofLookups = Stream.of("discover", "tagDiscover", "semanticDiscover")
-                .map(method -> meters.of(PROTOCOL, method))
-                .toList();
-        return () -> ofLookups.stream().mapToLong(CallMeters.Meter::ended).sum();
     }
 
     @Override

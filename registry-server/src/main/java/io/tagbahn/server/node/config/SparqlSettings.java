@@ -80,9 +80,7 @@ public final class SparqlSettings {
                 settings.count("sparql.rows-held"),
                 settings.duration("sparql.copy-age"),
                 settings.number("sparql.copy-bytes"),
-                settings.count("sparql.ontology-triples"),
-                settings.count("sparql.duty-percent"),
-                settings.count("sparql.busy-duty-percent"));
+                settings.count("sparql.ontology-triples"));
         return settings.isTrue("sparql.enabled") ? Optional.of(terms) : Optional.empty();
     }
 }

@@ -31,7 +31,7 @@ class MetricsResourceTest {
     private final Metrics metrics = new Metrics();
 
     private MetricsResource resource(Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
-        return new MetricsResource(metrics, entry, refresh, () -> true, System::nanoTime);
+        return new MetricsResource(metrics, entry, refresh);
     }
 
     private static String text(CompletionStage<WebResponse> answer) throws Exception {

@@ -16,8 +16,8 @@ class PatternsTest {
 
     /** With time for a hundred looks at the clock. */
     private static Patterns patterns() {
-        return new Patterns(new Budget(
-                SparqlTerms.defaults(), () -> false, new AtomicLong()::incrementAndGet, Duration.ofNanos(100)));
+        return new Patterns(
+                new Budget(SparqlTerms.defaults(), new AtomicLong()::incrementAndGet, Duration.ofNanos(100)));
     }
 
     @Test
