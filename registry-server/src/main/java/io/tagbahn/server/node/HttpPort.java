@@ -10,6 +10,7 @@ import io.tagbahn.server.edge.http.HttpServer;
 import io.tagbahn.server.edge.http.HttpStats;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.rest.RestApi;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -57,15 +58,7 @@ final class HttpPort implements AutoCloseable {
             return Optional.empty();
         }
         ListenAddress listen = http.listen().get();
-        RestApi api = RestApi.of(
-                services.registry(),
-                services.registrations(),
-                services.meaning(),
-                services.ontologies(),
-                services.watches(),
-                services.access(),
-                resources,
-                tracing);
+        RestApi api = RestApi.of(services, resources, tracing);
         HttpLimits limits = http.limits().withConnectionsMax(connectionsMax);
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());

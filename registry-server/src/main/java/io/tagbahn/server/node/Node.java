@@ -20,13 +20,11 @@ import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.metrics.MetricsResource;
 import io.tagbahn.server.edge.peer.GossipEdge;
+import io.tagbahn.server.edge.sparql.SparqlResource;
 import io.tagbahn.server.edge.sparql.VocabularyResource;
-import io.tagbahn.server.edge.thrift.AccessEdge;
-import io.tagbahn.server.edge.thrift.SemanticEdge;
 import io.tagbahn.server.edge.thrift.ThriftAdmission;
 import io.tagbahn.server.edge.thrift.ThriftEdge;
 import io.tagbahn.server.edge.thrift.ThriftMeter;
-import io.tagbahn.server.edge.thrift.WatchEdge;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
@@ -35,13 +33,16 @@ import io.tagbahn.server.node.disk.OperatorStatusFile;
 import io.tagbahn.server.ontology.OntologyFolder;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Audit;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.NodeInfo;
 import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.Phase;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.RequestGuard;
 import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.ServiceLimits;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.WatchService;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
@@ -100,7 +101,8 @@ public final class Node implements AutoCloseable {
     private final String id;
     private final Optional<ClusterKeys> keys;
     private final NodeAccess access;
-    private final RegistryService service;
+    private final RequestGuard guard;
+    private final Services services;
     private final AdmissionController door;
     private final NodeMetrics metrics;
     private final Optional<Tracing> tracing;
@@ -142,18 +144,16 @@ public final class Node implements AutoCloseable {
                             sources.ticker())));
             meaning.start(replica);
             replica.start();
-            this.service = new RegistryService(
-                    replica,
-                    this::cluster,
-                    new NodeInfo(id, version(), startedNanos, config.cluster().replicas()),
-                    config.limits().service(),
-                    sources.ticker(),
-                    access.access());
+            this.guard =
+                    new RequestGuard(access.access(), () -> cluster().meaning().closure(), id, sources.ticker());
+            NodeInfo info =
+                    new NodeInfo(id, version(), startedNanos, config.cluster().replicas());
+            this.services = services(replica, info, config.limits().service(), sources);
             Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"))),
                     opened.add(new AuditFile(directory.file("denied.log"))),
                     sources.ticker());
-            service.audit(audit);
+            guard.audit(audit);
             this.door = new AdmissionController(
                     config.admission(),
                     joined::othersHaveRoom,
@@ -165,13 +165,12 @@ public final class Node implements AutoCloseable {
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(replica, meaning, meters));
             ThriftAdmission gate = new ThriftAdmission(door);
-            Services services = services(config, sources);
+
             ConnectionBudget connections = connections(config);
             this.server = RpcServer.start(
                     loops,
                     config.listen().socketAddress(),
-                    ThriftMeter.metered(
-                            ofClients(publicMethods(config, services, gate, sources)), meters, sources.ticker()),
+                    ThriftMeter.metered(ofClients(publicMethods(config, gate, sources)), meters, sources.ticker()),
                     config.rpc().limits().withConnectionsMax(connections.rpc()),
                     gate,
                     access.tls());
@@ -181,20 +180,19 @@ public final class Node implements AutoCloseable {
                     config,
                     connections.http(),
                     services,
-                    webResources(config, services, sources),
+                    webResources(config, sources),
                     door,
                     meters,
                     access.tls(),
                     tracing,
                     sources);
             web.ifPresent(opened::add);
-            Runnable evicted = () -> service.phase(Phase.STOPPING);
+            Runnable evicted = () -> guard.phase(Phase.STOPPING);
             new ClusterStartup(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
                     .enter(joining, replica, meaning);
-            this.dns = config.dns()
-                    .map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), config, sources)));
+            this.dns = config.dns().map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
-            service.phase(Phase.READY);
+            guard.phase(Phase.READY);
             log.info("node {} is ready at {}, reached at {}", id, server.address(), advertised);
         } catch (RuntimeException e) {
             opened.close();
@@ -213,29 +211,32 @@ public final class Node implements AutoCloseable {
         return shares;
     }
 
-    private Services services(NodeConfig config, Sources sources) {
-        ServiceLimits limits = config.limits().service();
+    private Services services(LocalStore replica, NodeInfo info, ServiceLimits limits, Sources sources) {
         return new Services(
-                service,
-                registrations(),
-                new SemanticService(service, this::cluster),
-                new OntologyService(service, this::cluster, limits, sources.clock()),
-                new WatchService(service, this::cluster, joined::watches, limits, sources.ticker()),
-                access.service(service, limits));
+                guard,
+                new RegistryService(guard, replica, this::cluster, info, limits, sources.ticker()),
+                new DiscoveryService(guard, replica, this::cluster, limits),
+                new RegistrationsService(guard, this::cluster),
+                new SemanticService(guard, this::cluster),
+                new OntologyService(guard, this::cluster, limits, sources.clock()),
+                new WatchService(guard, this::cluster, joined::watches, limits, sources.ticker()),
+                access.service(guard, limits));
     }
 
     /** What the HTTP port serves besides the registry: a line for each. */
-    private List<WebResource> webResources(NodeConfig config, Services services, Sources sources) {
+    private List<WebResource> webResources(NodeConfig config, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        resources.add(opened.add(new MetricsResource(metrics.metrics(), service::checkReads, metrics::refresh)));
+        resources.add(opened.add(new MetricsResource(metrics.metrics(), guard::checkReads, metrics::refresh)));
         resources.add(new VocabularyResource());
-        config.sparql().ifPresent(terms -> resources.add(opened.add(services.sparql(terms, sources))));
+        config.sparql()
+                .ifPresent(terms -> resources.add(
+                        opened.add(new SparqlResource(services, terms, sources.ticker(), sources.clock()))));
         return resources;
     }
 
     private NodeMetrics.Parts parts(LocalStore replica, InferenceEngine meaning, CallMeters meters) {
         return new NodeMetrics.Parts(
-                service,
+                services,
                 replica,
                 meaning,
                 door,
@@ -259,12 +260,9 @@ public final class Node implements AutoCloseable {
         return tracing.map(spans -> TracedCalls.ofClients(methods, spans)).orElse(methods);
     }
 
-    private RpcService publicMethods(NodeConfig config, Services services, ThriftAdmission gate, Sources sources) {
+    private RpcService publicMethods(NodeConfig config, ThriftAdmission gate, Sources sources) {
         return RpcService.builder()
-                .all(ThriftEdge.serviceOf(services.registry(), gate))
-                .all(SemanticEdge.serviceOf(services.meaning(), services.ontologies(), gate))
-                .all(WatchEdge.serviceOf(services.watches(), gate))
-                .all(AccessEdge.serviceOf(services.access(), gate))
+                .all(ThriftEdge.serviceOf(services, gate))
                 .all(GossipEdge.seed(
                         config.cluster().name(),
                         config.joining().keys().isPresent(),
@@ -273,18 +271,9 @@ public final class Node implements AutoCloseable {
                 .build();
     }
 
-    private DnsServer dns(DnsTerms terms, NodeConfig config, Sources sources) {
-        ServiceLimits limits = config.limits().service();
+    private DnsServer dns(DnsTerms terms, Sources sources) {
         return DnsServer.start(
-                terms,
-                service,
-                new SemanticService(service, this::cluster),
-                new WatchService(service, this::cluster, joined::watches, limits, sources.ticker()),
-                door,
-                advertised.host(),
-                sources.ticker(),
-                sources.clock(),
-                forked(sources.random()));
+                terms, services, door, advertised.host(), sources.ticker(), sources.clock(), forked(sources.random()));
     }
 
     private static RandomGenerator forked(RandomGenerator random) {
@@ -299,7 +288,7 @@ public final class Node implements AutoCloseable {
 
     /** Its registrations as a whole; for edges. */
     RegistrationsService registrations() {
-        return new RegistrationsService(service, this::cluster);
+        return services.registrations();
     }
 
     /**
@@ -371,7 +360,7 @@ public final class Node implements AutoCloseable {
                 .gossip(gossip)
                 .port("rpc", server.stats())
                 .admission(door)
-                .denials(service.denials());
+                .denials(guard.denials());
         joined.presentMemberPort()
                 .ifPresent(port -> counters.port("peer", port.stats()).packets(port.seal()));
         web.ifPresent(http -> counters.http(http.stats()));
@@ -391,7 +380,7 @@ public final class Node implements AutoCloseable {
     }
 
     public NodeStatus status() {
-        return service.status();
+        return services.registry().status();
     }
 
     public RpcServerStats rpcStats() {
@@ -416,7 +405,7 @@ public final class Node implements AutoCloseable {
             log.info("node {} stops", id);
             logCounters();
             cluster().leave();
-            service.phase(Phase.STOPPING);
+            guard.phase(Phase.STOPPING);
             opened.close();
             log.info("node {} has stopped", id);
         }
@@ -427,7 +416,7 @@ public final class Node implements AutoCloseable {
         synchronized (opened) {
             if (!closed) {
                 closed = true;
-                service.phase(Phase.STOPPING);
+                guard.phase(Phase.STOPPING);
                 opened.close();
             }
         }

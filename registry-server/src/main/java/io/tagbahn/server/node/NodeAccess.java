@@ -15,7 +15,7 @@ import io.tagbahn.server.security.TlsFiles;
 import io.tagbahn.server.service.AccessService;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
-import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.RequestGuard;
 import io.tagbahn.server.service.ServiceLimits;
 import java.time.InstantSource;
 import java.util.List;
@@ -71,9 +71,9 @@ final class NodeAccess implements AutoCloseable {
         return tls;
     }
 
-    AccessService service(RegistryService registry, ServiceLimits limits) {
+    AccessService service(RequestGuard guard, ServiceLimits limits) {
         RandomGenerator random = sources.random();
-        return new AccessService(registry, tokens, this::spread, limits, sources.clock(), random);
+        return new AccessService(guard, tokens, this::spread, limits, sources.clock(), random);
     }
 
     /** Has tokens hold at all nodes of the cluster, before it starts. */

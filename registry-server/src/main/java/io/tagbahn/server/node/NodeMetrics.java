@@ -21,7 +21,7 @@ import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCounter;
-import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchStats;
@@ -43,7 +43,7 @@ final class NodeMetrics {
      * @param gossip what membership has counted; told by its own thread
      */
     record Parts(
-            RegistryService service,
+            Services services,
             LocalStore replica,
             InferenceEngine meaning,
             AdmissionController door,
@@ -110,16 +110,16 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_ready",
                 "1 where the node answers and holds what it owns.",
-                () -> flag(parts.service().status().ready()));
+                () -> flag(parts.services().registry().status().ready()));
         metrics.gauge(
                 "tagbahn_uptime_seconds",
                 "How long the node has run.",
-                () -> parts.service().status().uptime().toMillis() / 1e3);
+                () -> parts.services().registry().status().uptime().toMillis() / 1e3);
         metrics.info(
                 "tagbahn_node",
                 "The node's version.",
                 "version",
-                () -> parts.service().status().version());
+                () -> parts.services().registry().status().version());
     }
 
     private void addData() {
@@ -322,7 +322,7 @@ final class NodeMetrics {
             metrics.counter(
                     "tagbahn_denials",
                     "Calls that were not allowed, by what was wrong.",
-                    () -> parts.service().denials().of(reason),
+                    () -> parts.services().guard().denials().of(reason),
                     "reason",
                     lower(reason));
         }

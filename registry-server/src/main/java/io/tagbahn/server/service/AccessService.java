@@ -49,13 +49,13 @@ public final class AccessService {
 
     /** @param random cryptographically strong */
     public AccessService(
-            RegistryService registry,
+            RequestGuard gate,
             TokenTable tokens,
             Supplier<TokenReplicator> spread,
             ServiceLimits limits,
             InstantSource clock,
             RandomGenerator random) {
-        this.gate = registry.gate();
+        this.gate = gate;
         this.tokens = tokens;
         this.spread = spread;
         this.limits = limits;

@@ -56,9 +56,8 @@ public final class OntologyService {
     /** The versions of changes that have been admitted and have not ended: the last one of each document. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
-    public OntologyService(
-            RegistryService registry, Supplier<Cluster> cluster, ServiceLimits limits, InstantSource clock) {
-        this.gate = registry.gate();
+    public OntologyService(RequestGuard gate, Supplier<Cluster> cluster, ServiceLimits limits, InstantSource clock) {
+        this.gate = gate;
         this.cluster = cluster;
         this.limits = limits;
         this.clock = clock;

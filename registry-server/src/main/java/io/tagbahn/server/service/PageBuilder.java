@@ -27,14 +27,14 @@ final class PageBuilder implements Predicate<String> {
     @Override
     public boolean test(String entry) {
         if (!visible.test(entry)) {
-            more = ++hidden > RegistryService.HIDDEN_PER_PAGE_MAX;
+            more = ++hidden > DiscoveryService.HIDDEN_PER_PAGE_MAX;
             // A cursor can be read: it names a hidden entry only where there is no other way to get on.
             if (!more && names.isEmpty()) {
                 last = Optional.of(entry);
             }
             return !more;
         }
-        bytesLeft -= Utf8.length(entry) + RegistryService.HEADER_BYTES;
+        bytesLeft -= Utf8.length(entry) + DiscoveryService.HEADER_BYTES;
         more = names.size() == limit || bytesLeft < 0;
         if (!more) {
             names.add(entry);

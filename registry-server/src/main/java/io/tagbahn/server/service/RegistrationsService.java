@@ -33,8 +33,8 @@ public final class RegistrationsService {
     private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
 
-    public RegistrationsService(RegistryService registry, Supplier<Cluster> cluster) {
-        this.gate = registry.gate();
+    public RegistrationsService(RequestGuard gate, Supplier<Cluster> cluster) {
+        this.gate = gate;
         this.cluster = cluster;
     }
 

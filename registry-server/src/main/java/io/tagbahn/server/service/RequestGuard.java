@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * What every call goes through first, whatever it asks for: whether the node answers by now, who calls and may he do
  * so, and by when all has to be over.
  */
-final class RequestGuard {
+public final class RequestGuard {
 
     static final Duration READ_DEADLINE_DEFAULT = Duration.ofSeconds(1);
     static final Duration WRITE_DEADLINE_DEFAULT = Duration.ofSeconds(10);
@@ -45,7 +45,7 @@ final class RequestGuard {
      * @param closure of the ontologies, for those who may do something under a concept only
      * @param node the id of this one
      */
-    RequestGuard(Access access, Supplier<Closure> closure, String node, LongSupplier ticker) {
+    public RequestGuard(Access access, Supplier<Closure> closure, String node, LongSupplier ticker) {
         this.access = access;
         this.closure = closure;
         this.node = node;
@@ -61,7 +61,7 @@ final class RequestGuard {
         CompletionStage<T> start(long deadlineNanos, Principal caller);
     }
 
-    void phase(Phase newPhase) {
+    public void phase(Phase newPhase) {
         phase = newPhase;
     }
 
@@ -69,12 +69,12 @@ final class RequestGuard {
         return phase == Phase.READY;
     }
 
-    void audit(Audit newAudit) {
+    public void audit(Audit newAudit) {
         audit = newAudit;
     }
 
     /** Calls that were not allowed. */
-    Denials denials() {
+    public Denials denials() {
         return denials;
     }
 
@@ -149,6 +149,24 @@ final class RequestGuard {
             demand.check(caller, closure);
             return caller;
         });
+    }
+
+    /**
+     * Checks that the caller has the read scope. Works in every phase.
+     *
+     * @throws Unauthorized if it does not
+     */
+    public void checkReads(CallContext context) {
+        caller(context, Permissions.READ);
+    }
+
+    /**
+     * Checks that the caller is authenticated, so that no memory is spent on an anonymous request.
+     *
+     * @throws Unauthorized if a token is required and is missing or invalid
+     */
+    public void authenticate(CallContext context) {
+        caller(context, Permissions.ANY_TOKEN);
     }
 
     /** Once more, for a call that has waited: its token may have been revoked meanwhile. */

@@ -24,8 +24,8 @@ public final class SemanticService {
     private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
 
-    public SemanticService(RegistryService registry, Supplier<Cluster> cluster) {
-        this.gate = registry.gate();
+    public SemanticService(RequestGuard gate, Supplier<Cluster> cluster) {
+        this.gate = gate;
         this.cluster = cluster;
     }
 

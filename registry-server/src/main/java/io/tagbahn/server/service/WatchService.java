@@ -51,12 +51,12 @@ public final class WatchService {
     private final LongSupplier ticker;
 
     public WatchService(
-            RegistryService registry,
+            RequestGuard gate,
             Supplier<Cluster> cluster,
             Supplier<WatchHub> hub,
             ServiceLimits limits,
             LongSupplier ticker) {
-        this.gate = registry.gate();
+        this.gate = gate;
         this.cluster = cluster;
         this.hub = hub;
         this.limits = limits;

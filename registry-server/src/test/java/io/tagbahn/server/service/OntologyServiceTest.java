@@ -49,9 +49,8 @@ class OntologyServiceTest {
     private final InferenceEngine meaning = LoneCluster.meaning(nanos::get);
     private final Cluster cluster = LoneCluster.of(replica, meaning, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.ANSWER_BYTES_LEAST);
-    private final RegistryService registry = new RegistryService(
-            replica, () -> cluster, new NodeInfo("n", "1", 1, 1), limits, nanos::get, Access.open());
-    private final OntologyService service = new OntologyService(registry, () -> cluster, limits, clock);
+    private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", nanos::get);
+    private final OntologyService service = new OntologyService(guard, () -> cluster, limits, clock);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
 
     @BeforeEach
@@ -59,7 +58,7 @@ class OntologyServiceTest {
         meaning.start(replica);
         replica.start();
         cluster.start();
-        registry.phase(Phase.READY);
+        guard.phase(Phase.READY);
         Awaitility.await().until(() -> meaning.shelf().isLoaded());
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
         meaning.shelf().submit(() -> {

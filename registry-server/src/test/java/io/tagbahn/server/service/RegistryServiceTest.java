@@ -63,20 +63,17 @@ class RegistryServiceTest {
             });
     private final InferenceEngine meaning = LoneCluster.meaning(System::nanoTime);
     private final Cluster cluster = LoneCluster.of(replica, meaning, System::nanoTime, InstantSource.system());
+    private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", System::nanoTime);
     private final RegistryService service = new RegistryService(
-            replica,
-            () -> cluster,
-            new NodeInfo("n", "1", System.nanoTime(), 1),
-            LIMITS,
-            System::nanoTime,
-            Access.open());
+            guard, replica, () -> cluster, new NodeInfo("n", "1", System.nanoTime(), 1), LIMITS, System::nanoTime);
+    private final DiscoveryService discovery = new DiscoveryService(guard, replica, () -> cluster, LIMITS);
 
     @BeforeEach
     void start() {
         meaning.start(replica);
         replica.start();
         cluster.start();
-        service.phase(Phase.READY);
+        guard.phase(Phase.READY);
     }
 
     @AfterEach
@@ -120,19 +117,19 @@ class RegistryServiceTest {
                 () -> service.heartbeat(List.of(), CallContext.NONE),
                 () -> service.deregister(new LeaseRef(new InstanceId("i"), 0), CallContext.NONE),
                 () -> service.setStatus(new InstanceId("i"), InstanceStatus.UP, Optional.empty(), CallContext.NONE),
-                () -> service.discover("s", CallContext.NONE),
-                () -> service.tagDiscover(List.of("s"), CallContext.NONE),
-                () -> service.serviceNames(names(Optional.empty()), CallContext.NONE),
+                () -> discovery.discover("s", CallContext.NONE),
+                () -> discovery.tagDiscover(List.of("s"), CallContext.NONE),
+                () -> discovery.serviceNames(names(Optional.empty()), CallContext.NONE),
                 () -> service.members(CallContext.NONE),
                 () -> service.owners("s", CallContext.NONE));
         for (Phase phase : List.of(Phase.STARTING, Phase.STOPPING)) {
-            service.phase(phase);
+            guard.phase(phase);
             for (Supplier<CompletionStage<?>> call : calls) {
                 assertThat(failure(call.get())).as(phase.toString()).isInstanceOf(NotReady.class);
             }
             assertThat(service.status().ready()).isFalse();
         }
-        service.phase(Phase.READY);
+        guard.phase(Phase.READY);
         assertThat(service.status().ready()).isTrue();
     }
 
@@ -141,8 +138,8 @@ class RegistryServiceTest {
         CallContext late = CallContext.NONE.withDeadline(Duration.ZERO);
 
         assertThat(failure(service.register(request("i"), late))).isInstanceOf(Overloaded.class);
-        assertThat(failure(service.tagDiscover(List.of("s"), late))).isInstanceOf(Overloaded.class);
-        assertThat(get(service.serviceNames(names(Optional.empty()), CallContext.NONE))
+        assertThat(failure(discovery.tagDiscover(List.of("s"), late))).isInstanceOf(Overloaded.class);
+        assertThat(get(discovery.serviceNames(names(Optional.empty()), CallContext.NONE))
                         .names())
                 .isEmpty();
     }
@@ -157,11 +154,11 @@ class RegistryServiceTest {
     @Test
     void cursorIsGoodAlsoWhenItsEntryIsGone() throws Exception {
         get(service.register(request("i", "a", "b", "c", "d", "e", "f", "g", "h", "k", "l", "m"), CallContext.NONE));
-        NamesPage first = get(service.serviceNames(names(Optional.empty()), CallContext.NONE));
+        NamesPage first = get(discovery.serviceNames(names(Optional.empty()), CallContext.NONE));
         assertThat(first.names()).hasSize(10).endsWith("l");
 
         get(service.register(request("i", "a", "m", "n"), CallContext.NONE));
-        NamesPage second = get(service.serviceNames(names(first.nextCursor()), CallContext.NONE));
+        NamesPage second = get(discovery.serviceNames(names(first.nextCursor()), CallContext.NONE));
         assertThat(second.names()).containsExactly("m", "n", "s");
         assertThat(second.nextCursor()).isEmpty();
     }
@@ -169,7 +166,7 @@ class RegistryServiceTest {
     @Test
     void cursorThatNoNodeHasMadeIsRefused() throws Exception {
         for (String cursor : List.of("x", "1.*", "2.YQ", "1._w", "1." + "YQ".repeat(20_000))) {
-            CompletionStage<NamesPage> page = service.serviceNames(names(Optional.of(cursor)), CallContext.NONE);
+            CompletionStage<NamesPage> page = discovery.serviceNames(names(Optional.of(cursor)), CallContext.NONE);
             assertThat(failure(page))
                     .as(cursor)
                     .isInstanceOfSatisfying(

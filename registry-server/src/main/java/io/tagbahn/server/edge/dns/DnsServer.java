@@ -14,9 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.tagbahn.model.Host;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.server.edge.AdmissionController;
-import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.service.SemanticService;
-import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.service.Services;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -57,9 +55,7 @@ public final class DnsServer implements AutoCloseable {
 
     private DnsServer(
             DnsTerms terms,
-            RegistryService registry,
-            SemanticService meaning,
-            WatchService watches,
+            Services services,
             AdmissionController front,
             Host self,
             LongSupplier ticker,
@@ -67,7 +63,7 @@ public final class DnsServer implements AutoCloseable {
             RandomGenerator random) {
         this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
-        this.names = new NamesFollower(watches, loop, counts);
+        this.names = new NamesFollower(services.watches(), loop, counts);
         Zone zone = new Zone(DomainName.parse(terms.domain()), terms.queries());
         DomainName server = zone.nameServer(self);
         DomainName contact = zone.domain().below("hostmaster");
@@ -75,7 +71,15 @@ public final class DnsServer implements AutoCloseable {
         Supplier<RecordData> authority =
                 () -> RecordData.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
         Resolver answers = new Resolver(
-                zone, terms.ttl().toSeconds(), self, authority, registry, meaning, names::names, random, loop);
+                zone,
+                terms.ttl().toSeconds(),
+                self,
+                authority,
+                services.discovery(),
+                services.semantic(),
+                names::names,
+                random,
+                loop);
         Responder responder = new Responder(
                 zone,
                 answers,
@@ -114,15 +118,13 @@ public final class DnsServer implements AutoCloseable {
      */
     public static DnsServer start(
             DnsTerms terms,
-            RegistryService registry,
-            SemanticService meaning,
-            WatchService watches,
+            Services services,
             AdmissionController front,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
-        return new DnsServer(terms, registry, meaning, watches, front, self, ticker, clock, random);
+        return new DnsServer(terms, services, front, self, ticker, clock, random);
     }
 
     private Bound bind(InetSocketAddress address, UdpPort udp) {

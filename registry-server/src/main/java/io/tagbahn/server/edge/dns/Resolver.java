@@ -13,8 +13,8 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.PeersByTag;
-import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.service.SemanticDiscoverResult;
 import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.store.InstanceView;
@@ -54,7 +54,7 @@ final class Resolver {
     private final long seconds;
     private final Host self;
     private final Supplier<RecordData> authority;
-    private final RegistryService registry;
+    private final DiscoveryService discovery;
     private final SemanticService meaning;
     private final Supplier<Optional<NamesByCase>> names;
     private final RandomGenerator random;
@@ -73,7 +73,7 @@ final class Resolver {
             long seconds,
             Host self,
             Supplier<RecordData> authority,
-            RegistryService registry,
+            DiscoveryService discovery,
             SemanticService meaning,
             Supplier<Optional<NamesByCase>> names,
             RandomGenerator random,
@@ -82,7 +82,7 @@ final class Resolver {
         this.seconds = seconds;
         this.self = self;
         this.authority = authority;
-        this.registry = registry;
+        this.discovery = discovery;
         this.meaning = meaning;
         this.names = names;
         this.random = random;
@@ -162,7 +162,7 @@ final class Resolver {
         List<String> spellings = spellings(service);
         // What is no tag is refused here: any later refusal says nothing on whether the name is there.
         spellings.forEach(Tag::parse);
-        return registry.tagDiscover(spellings, CallContext.NONE).thenApply(Resolver::distinct);
+        return discovery.tagDiscover(spellings, CallContext.NONE).thenApply(Resolver::distinct);
     }
 
     /** Under what to look; a name that came up just now may not be known yet. */

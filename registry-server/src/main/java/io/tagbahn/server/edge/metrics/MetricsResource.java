@@ -65,7 +65,6 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         this.metrics = metrics;
         this.entry = entry;
         this.refresh = refresh;
-
         writer.allowCoreThreadTimeOut(true);
     }
 
@@ -97,7 +96,6 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         }
         entry.accept(request.context());
         String type = prefersOpenMetrics(request.header("accept").orElse("")) ? OPEN_METRICS_TYPE : TEXT_TYPE;
-
         CompletableFuture<?> fresh = refresh.get()
                 .handle((known, error) -> true)
                 .toCompletableFuture()

@@ -18,11 +18,13 @@ import io.tagbahn.server.edge.http.PercentEncoding;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.DiscoverResult;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.PeersByTag;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,11 +44,13 @@ final class InstanceRoutes {
     private static final String INSTANCE = INSTANCES + "/{id}";
 
     private final RegistryService registry;
+    private final DiscoveryService discovery;
     private final RegistrationsService registrations;
 
-    InstanceRoutes(RegistryService registry, RegistrationsService registrations) {
-        this.registry = registry;
-        this.registrations = registrations;
+    InstanceRoutes(Services services) {
+        this.registry = services.registry();
+        this.discovery = services.discovery();
+        this.registrations = services.registrations();
     }
 
     List<Route> routes() {
@@ -215,9 +219,10 @@ final class InstanceRoutes {
     private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
         List<String> tags = call.parameters("tag");
-        CompletionStage<DiscoverResult> found = registry.discover(call.name(), call.context());
+        CompletionStage<DiscoverResult> found = discovery.discover(call.name(), call.context());
         if (!tags.isEmpty()) {
-            found = found.thenCompose(peers -> registry.tagDiscover(tags, call.context())
+            found = found.thenCompose(peers -> discovery
+                    .tagDiscover(tags, call.context())
                     .exceptionally(Problems.whereNoPeers(new PeersByTag(Map.of(), false)))
                     .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
@@ -257,7 +262,8 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> lookup(HttpCall call, List<String> tags) {
         InstanceFilter filter = InstanceFilter.of(call);
-        return registry.tagDiscover(tags, call.context())
+        return discovery
+                .tagDiscover(tags, call.context())
                 .thenApply(found -> HttpReply.json(json -> {
                     Map<String, List<InstanceView>> kept = new LinkedHashMap<>();
                     found.peers().forEach((tag, peers) -> kept.put(tag, filter.of(peers)));

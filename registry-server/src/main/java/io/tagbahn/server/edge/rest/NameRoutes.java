@@ -10,8 +10,8 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.NamesQuery;
-import io.tagbahn.server.service.RegistryService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,10 +30,10 @@ final class NameRoutes {
 
     private static final int NAMES_DEFAULT = 1_000;
 
-    private final RegistryService registry;
+    private final DiscoveryService discovery;
 
-    NameRoutes(RegistryService registry) {
-        this.registry = registry;
+    NameRoutes(DiscoveryService discovery) {
+        this.discovery = discovery;
     }
 
     List<Route> routes() {
@@ -45,7 +45,7 @@ final class NameRoutes {
     private CompletionStage<HttpReply> entries(HttpCall call) {
         NamesQuery query =
                 new NamesQuery(call.parameter("prefix").orElse(""), call.integer("limit"), call.parameter("cursor"));
-        return registry.serviceNames(query, call.context()).thenApply(page -> page("entries", page));
+        return discovery.serviceNames(query, call.context()).thenApply(page -> page("entries", page));
     }
 
     private CompletionStage<HttpReply> services(HttpCall call) {
@@ -67,7 +67,8 @@ final class NameRoutes {
     private CompletionStage<NamesPage> names(
             String prefix, int limit, Optional<String> cursor, int looksLeft, NamesPage soFar, CallContext context) {
         int wanted = limit - soFar.names().size();
-        return registry.serviceNames(new NamesQuery(prefix, OptionalInt.of(wanted), cursor), context)
+        return discovery
+                .serviceNames(new NamesQuery(prefix, OptionalInt.of(wanted), cursor), context)
                 .thenCompose(page -> {
                     List<String> names = new ArrayList<>(soFar.names());
                     for (String entry : page.names()) {

@@ -13,9 +13,9 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsService;
-import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.store.InstanceView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,11 +37,11 @@ final class PrometheusSdRoutes {
     /** Pages of registrations that are read for one answer. */
     private static final int PAGES_MAX = 100;
 
-    private final RegistryService registry;
+    private final DiscoveryService discovery;
     private final RegistrationsService registrations;
 
-    PrometheusSdRoutes(RegistryService registry, RegistrationsService registrations) {
-        this.registry = registry;
+    PrometheusSdRoutes(DiscoveryService discovery, RegistrationsService registrations) {
+        this.discovery = discovery;
         this.registrations = registrations;
     }
 
@@ -72,13 +72,13 @@ final class PrometheusSdRoutes {
             throw new InvalidArgument("tag", "either a service or tags are looked for");
         }
         if (service.isPresent()) {
-            return orNone(registry.discover(service.get(), call.context()).thenApply(found -> {
+            return orNone(discovery.discover(service.get(), call.context()).thenApply(found -> {
                 checkWhole(found.degraded());
                 return instances(found.peers());
             }));
         }
         if (!tags.isEmpty()) {
-            return orNone(registry.tagDiscover(tags, call.context()).thenApply(found -> {
+            return orNone(discovery.tagDiscover(tags, call.context()).thenApply(found -> {
                 checkWhole(found.degraded());
                 Map<String, Instance> byId = new LinkedHashMap<>();
                 found.peers()

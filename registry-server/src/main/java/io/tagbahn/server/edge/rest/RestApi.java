@@ -6,12 +6,8 @@ import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.Router;
 import io.tagbahn.server.edge.http.WebResource;
-import io.tagbahn.server.service.AccessService;
-import io.tagbahn.server.service.OntologyService;
-import io.tagbahn.server.service.RegistrationsService;
-import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.service.SemanticService;
-import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.service.RequestGuard;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
 import java.nio.ByteBuffer;
@@ -27,11 +23,11 @@ public final class RestApi {
     static final String OPENAPI = "/v1/openapi.json";
 
     private final Router routes;
-    private final RegistryService registry;
+    private final RequestGuard guard;
 
-    private RestApi(Router routes, RegistryService registry) {
+    private RestApi(Router routes, RequestGuard guard) {
         this.routes = routes;
-        this.registry = registry;
+        this.guard = guard;
     }
 
     /**
@@ -40,28 +36,20 @@ public final class RestApi {
      * @param resources of other parts of the node
      * @param tracing where requests are parts of traces
      */
-    public static RestApi of(
-            RegistryService registry,
-            RegistrationsService registrations,
-            SemanticService meaning,
-            OntologyService ontologies,
-            WatchService watches,
-            AccessService access,
-            List<WebResource> resources,
-            Optional<Tracing> tracing) {
+    public static RestApi of(Services services, List<WebResource> resources, Optional<Tracing> tracing) {
         List<Route> routes = new ArrayList<>();
-        routes.addAll(new NodeRoutes(registry).routes());
-        routes.addAll(new NameRoutes(registry).routes());
-        routes.addAll(new InstanceRoutes(registry, registrations).routes());
-        routes.addAll(new SemanticRoutes(meaning, ontologies).routes());
-        routes.addAll(new WatchRoutes(watches).routes());
-        routes.addAll(new PrometheusSdRoutes(registry, registrations).routes());
-        routes.addAll(new TokenRoutes(access).routes());
+        routes.addAll(new NodeRoutes(services.registry()).routes());
+        routes.addAll(new NameRoutes(services.discovery()).routes());
+        routes.addAll(new InstanceRoutes(services).routes());
+        routes.addAll(new SemanticRoutes(services.semantic(), services.ontologies()).routes());
+        routes.addAll(new WatchRoutes(services.watches()).routes());
+        routes.addAll(new PrometheusSdRoutes(services.discovery(), services.registrations()).routes());
+        routes.addAll(new TokenRoutes(services.access()).routes());
         routes.add(StaticFiles.fixed(OPENAPI, Json.TYPE, document(), Map.of("access-control-allow-origin", "*")));
         routes.addAll(StaticFiles.onClassPath().routes());
         UnaryOperator<Route> served =
                 route -> tracing.map(spans -> traced(route, spans)).orElse(route);
-        return new RestApi(new Router(routes, resources, served), registry);
+        return new RestApi(new Router(routes, resources, served), services.guard());
     }
 
     private static Route traced(Route route, Tracing tracing) {
@@ -91,7 +79,7 @@ public final class RestApi {
 
     /** @throws io.tagbahn.model.RegistryException where a caller may do nothing at all */
     public void checkKnown(CallContext context) {
-        registry.checkKnown(context);
+        guard.authenticate(context);
     }
 
     public Router routes() {

@@ -39,11 +39,9 @@ final class Budget {
 
     /** @param time that the query may take from now on */
     Budget(SparqlTerms terms, LongSupplier ticker, Duration time) {
-
         this.terms = terms;
         this.ticker = ticker;
         this.time = time;
-
         this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
@@ -73,7 +71,6 @@ final class Budget {
 
     /** To be called before what may take as long as thousands of steps. */
     void look() {
-
         if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
                     "the query took longer than " + time.toMillis()

@@ -6,12 +6,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
-import io.tagbahn.server.service.RegistrationsService;
-import io.tagbahn.server.service.RegistryService;
-import io.tagbahn.server.service.SemanticService;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
@@ -49,13 +46,6 @@ final class RegistryReader {
     private SoftReference<RegistrySnapshot> last = new SoftReference<>(null);
     private long lastWords;
 
-    /** The front door. */
-    record Services(
-            RegistryService registry,
-            RegistrationsService registrations,
-            SemanticService meaning,
-            OntologyService ontologies) {}
-
     RegistryReader(Services services, SparqlTerms terms, LongSupplier ticker, InstantSource clock) {
         this.services = services;
         this.terms = terms;
@@ -86,7 +76,7 @@ final class RegistryReader {
         List<Member> members = BlockingCalls.within(services.registry().members(within(context, budget)), left(budget));
         List<OntologyInfo> ontologies =
                 BlockingCalls.within(services.ontologies().list(within(context, budget)), left(budget));
-        Closure closure = BlockingCalls.within(services.meaning().closure(within(context, budget)), left(budget));
+        Closure closure = BlockingCalls.within(services.semantic().closure(within(context, budget)), left(budget));
         Map<String, String> tags = new HashMap<>();
         List<RegistrationView> registrations = new ArrayList<>();
         Optional<String> cursor = Optional.empty();

@@ -12,10 +12,8 @@ import io.tagbahn.semantics.Jena;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
-import io.tagbahn.server.service.OntologyService;
-import io.tagbahn.server.service.RegistrationsService;
-import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.service.SemanticService;
+import io.tagbahn.server.service.Services;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -64,21 +62,12 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     private final LongSupplier ticker;
     private final ThreadPoolExecutor threads;
 
-    public SparqlResource(
-            RegistryService registry,
-            RegistrationsService registrations,
-            SemanticService meaning,
-            OntologyService ontologies,
-            SparqlTerms terms,
-            LongSupplier ticker,
-            InstantSource clock) {
-        this.meaning = meaning;
+    public SparqlResource(Services services, SparqlTerms terms, LongSupplier ticker, InstantSource clock) {
+        this.meaning = services.semantic();
         this.terms = terms;
-
         this.ticker = ticker;
-        this.ontologies = new OntologyGraphs(ontologies, terms);
-        this.reader = new RegistryReader(
-                new RegistryReader.Services(registry, registrations, meaning, ontologies), terms, ticker, clock);
+        this.ontologies = new OntologyGraphs(services.ontologies(), terms);
+        this.reader = new RegistryReader(services, terms, ticker, clock);
         AtomicInteger number = new AtomicInteger();
         BlockingQueue<Runnable> waiting = terms.queriesWaiting() == 0
                 ? new SynchronousQueue<>()

@@ -8,12 +8,12 @@ import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireAccess;
 
 /** The methods of the Thrift API that are about tokens. */
-public final class AccessEdge {
+final class AccessEdge {
 
     private AccessEdge() {}
 
     /** @param gate that has let the calls in */
-    public static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
+    static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
         RpcService.Builder service = RpcService.builder();
         service.method(
                 "createToken",

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of the Thrift API that are about what tags mean. */
-public final class SemanticEdge {
+final class SemanticEdge {
 
     private final SemanticService meaning;
     private final OntologyService ontologies;
@@ -42,7 +42,7 @@ public final class SemanticEdge {
     }
 
     /** @param door that has let the calls in */
-    public static RpcService serviceOf(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
+    static RpcService serviceOf(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
         SemanticEdge edge = new SemanticEdge(meaning, ontologies, door);
         RpcService.Builder service = RpcService.builder();
         edge.addQueries(service);

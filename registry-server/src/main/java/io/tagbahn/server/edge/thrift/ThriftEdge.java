@@ -10,9 +10,11 @@ import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.server.service.DiscoverResult;
+import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.NamesQuery;
 import io.tagbahn.server.service.PeersByTag;
 import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryResult;
@@ -43,21 +45,26 @@ import org.jspecify.annotations.Nullable;
 public final class ThriftEdge {
 
     private final RegistryService registry;
+    private final DiscoveryService discovery;
     private final ThriftAdmission door;
 
-    private ThriftEdge(RegistryService registry, ThriftAdmission door) {
-        this.registry = registry;
+    private ThriftEdge(Services services, ThriftAdmission door) {
+        this.registry = services.registry();
+        this.discovery = services.discovery();
         this.door = door;
     }
 
     /** @param door that has let the calls in */
-    public static RpcService serviceOf(RegistryService registry, ThriftAdmission door) {
-        ThriftEdge edge = new ThriftEdge(registry, door);
+    public static RpcService serviceOf(Services services, ThriftAdmission door) {
+        ThriftEdge edge = new ThriftEdge(services, door);
         RpcService.Builder service = RpcService.builder();
         edge.addWrites(service);
         edge.addReads(service);
         edge.addCluster(service);
-        return service.build();
+        return service.all(SemanticEdge.serviceOf(services.semantic(), services.ontologies(), door))
+                .all(WatchEdge.serviceOf(services.watches(), door))
+                .all(AccessEdge.serviceOf(services.access(), door))
+                .build();
     }
 
     private void addWrites(RpcService.Builder service) {
@@ -112,7 +119,8 @@ public final class ThriftEdge {
                 Discovery.discover_args::new,
                 (arguments, call) -> ThriftResults.of(
                         new Discovery.discover_result(),
-                        () -> registry.discover(
+                        () -> discovery
+                                .discover(
                                         arguments.getQuery().getServiceName(),
                                         context(arguments.getQuery().getContext(), call))
                                 .thenApply(ThriftEdge::toWire),
@@ -122,7 +130,8 @@ public final class ThriftEdge {
                 Discovery.tagDiscover_args::new,
                 (arguments, call) -> ThriftResults.of(
                         new Discovery.tagDiscover_result(),
-                        () -> registry.tagDiscover(
+                        () -> discovery
+                                .tagDiscover(
                                         arguments.getQuery().getServiceTags(),
                                         context(arguments.getQuery().getContext(), call))
                                 .thenApply(ThriftEdge::toWire),
@@ -132,7 +141,8 @@ public final class ThriftEdge {
                 Discovery.serviceNames_args::new,
                 (arguments, call) -> ThriftResults.of(
                         new Discovery.serviceNames_result(),
-                        () -> registry.serviceNames(
+                        () -> discovery
+                                .serviceNames(
                                         fromWire(arguments.getQuery()),
                                         context(arguments.getQuery().getContext(), call))
                                 .thenApply(WireDiscovery::toWire),

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of the Thrift API by which changes are followed. */
-public final class WatchEdge {
+final class WatchEdge {
 
     private final WatchService watches;
     private final ThriftAdmission door;
@@ -33,7 +33,7 @@ public final class WatchEdge {
     }
 
     /** @param door that has let the calls in */
-    public static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
+    static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
         WatchEdge edge = new WatchEdge(watches, door);
         RpcService.Builder service = RpcService.builder();
         service.method(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.Services;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class OpenApiDocumentTest {
 
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are looked at, nothing is called
     private static List<Route> routes() {
-        return RestApi.of(null, null, null, null, null, null, List.of(), Optional.empty())
+        return RestApi.of(new Services(null, null, null, null, null, null, null, null), List.of(), Optional.empty())
                 .routes()
                 .all();
     }

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.NamesPage;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Signal;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.EntryPage;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.Utf8;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Looks up instances by service name or exact tag, and lists entries. Thread-safe; never blocks.
+ *
+ * <p>A single node answers from its local store on the calling thread. In a cluster the lookup goes to the owners of each
+ * entry.
+ */
+public final class DiscoveryService {
+
+    /** What a text or a list takes besides its bytes, in any protocol. */
+    static final int HEADER_BYTES = 8;
+
+    /** Entries that a limited caller may not see, after which a page ends. */
+    static final int HIDDEN_PER_PAGE_MAX = 10_000;
+
+    /** Entries that other nodes are asked for at once for a limited caller, however short its page. */
+    private static final int ENTRIES_SIFTED_MIN = 1_000;
+
+    private final RequestGuard gate;
+    private final LocalStore replica;
+    private final Supplier<Cluster> cluster;
+    private final ServiceLimits limits;
+
+    public DiscoveryService(RequestGuard gate, LocalStore replica, Supplier<Cluster> cluster, ServiceLimits limits) {
+        this.gate = gate;
+        this.replica = replica;
+        this.cluster = cluster;
+        this.limits = limits;
+    }
+
+    /**
+     * The instances of a service that may be called.
+     *
+     * @return fails with {@link NoPeersAvailable}, {@link InvalidServiceName}
+     */
+    public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
+        return gate.read(context, Permissions.readName(serviceName), deadlineNanos -> {
+            String name = new ServiceName(serviceName).value();
+            if (!cluster.get().isAlone()) {
+                return cluster.get()
+                        .find(List.of(name), deadlineNanos)
+                        .thenApply(found -> peers(name, found.peers().get(0), found.degraded(), found.answered()));
+            }
+            List<InstanceView> peers = new ArrayList<>(1);
+            replica.forEachPeer(name, peers::add);
+            return answer(peers(name, peers, replica.isHolding(), true));
+        });
+    }
+
+    private DiscoverResult peers(String name, List<InstanceView> peers, boolean degraded, boolean answered) {
+        ResponseSize size = new ResponseSize(limits.answerBytesMax());
+        for (InstanceView peer : peers) {
+            size.add(peer.encodedBytesMax());
+        }
+        if (!size.fits()) {
+            throw new Overloaded(
+                    "the answer would be longer than " + limits.answerBytesMax()
+                            + " bytes, which is the most that this node sends",
+                    Signal.STOP,
+                    Optional.empty());
+        }
+        if (peers.isEmpty()) {
+            throw answered && !degraded ? new NoPeersAvailable("no live instance of " + name, name) : ownersSilent();
+        }
+        return new DiscoverResult(peers, degraded);
+    }
+
+    private static NotReady ownersSilent() {
+        return new NotReady("no node that holds this could be reached", Optional.of(RequestGuard.NOT_READY_RETRY));
+    }
+
+    /**
+     * The instances under each of the tags that may be called.
+     *
+     * @return fails with {@link NoPeersAvailable} where no tag has any, {@link InvalidArgument} where a tag is not one
+     */
+    public CompletionStage<PeersByTag> tagDiscover(List<String> tags, CallContext context) {
+        return gate.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
+            if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
+                throw new InvalidArgument(
+                        "serviceTags",
+                        tags.size() + " tags; 1.." + limits.tagsPerQueryMax() + " in one call are allowed");
+            }
+            return cluster.get().isAlone() ? answer(foundHere(tags)) : foundAnywhere(tags, deadlineNanos);
+        });
+    }
+
+    private PeersByTag foundHere(List<String> tags) {
+        ResponseSize size = new ResponseSize(limits.answerBytesMax());
+        Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
+        for (int i = 0; i < tags.size(); i++) {
+            String tag = tags.get(i);
+            if (!found.containsKey(tag)) {
+                put(found, tag, peers(i, tag, size), size);
+            }
+        }
+        return checked(found, tags, size, replica.isHolding(), true);
+    }
+
+    private CompletionStage<PeersByTag> foundAnywhere(List<String> tags, long deadlineNanos) {
+        List<String> entries = new ArrayList<>(tags.size());
+        for (int i = 0; i < tags.size(); i++) {
+            String tag = tags.get(i);
+            // Entries are canonical: a tag that is one needs no parsing.
+            entries.add(replica.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
+        }
+        return cluster.get().find(entries, deadlineNanos).thenApply(answer -> {
+            ResponseSize size = new ResponseSize(limits.answerBytesMax());
+            Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
+            for (int i = 0; i < tags.size(); i++) {
+                String tag = tags.get(i);
+                if (!found.containsKey(tag)) {
+                    List<InstanceView> peers = answer.peers().get(i);
+                    for (InstanceView peer : peers) {
+                        size.add(peer.encodedBytesMax());
+                    }
+                    put(found, tag, peers, size);
+                }
+            }
+            return checked(found, tags, size, answer.degraded(), answer.answered());
+        });
+    }
+
+    private static void put(
+            Map<String, List<InstanceView>> found, String tag, List<InstanceView> peers, ResponseSize size) {
+        if (!peers.isEmpty()) {
+            size.add(Utf8.length(tag) + 2 * HEADER_BYTES);
+            found.put(tag, peers);
+        }
+    }
+
+    /** @param answered whether anything is known; if not, nothing found means nothing */
+    private static PeersByTag checked(
+            Map<String, List<InstanceView>> found,
+            List<String> tags,
+            ResponseSize size,
+            boolean degraded,
+            boolean answered) {
+        if (!size.fits()) {
+            throw new InvalidArgument(
+                    "serviceTags",
+                    "the answer would be longer than " + size.bytesMax()
+                            + " bytes, which is the most that this node sends: ask for fewer tags in one call");
+        }
+        if (found.isEmpty()) {
+            throw answered && !degraded
+                    ? new NoPeersAvailable("no live instance under any of the tags", tags.get(0))
+                    : ownersSilent();
+        }
+        return new PeersByTag(found, degraded);
+    }
+
+    private List<InstanceView> peers(int index, String tag, ResponseSize size) {
+        List<InstanceView> peers = new ArrayList<>(1);
+        Consumer<InstanceView> collector = peer -> {
+            size.add(peer.encodedBytesMax());
+            if (size.fits()) {
+                peers.add(peer);
+            }
+        };
+        // Entries are canonical: a tag that is one needs no parsing. This is the common case.
+        if (!replica.forEachPeer(tag, collector)) {
+            String entry = canonical(() -> "serviceTags[" + index + "]", tag);
+            if (!entry.equals(tag)) {
+                replica.forEachPeer(entry, collector);
+            }
+        }
+        return peers;
+    }
+
+    static String canonical(Supplier<String> field, String tag) {
+        try {
+            return Tag.parse(tag).spelling();
+        } catch (InvalidArgument e) {
+            throw e.at(field.get());
+        }
+    }
+
+    /**
+     * A page of entries, service names and tags alike, in the order of their UTF-8 bytes; to a limited caller those that
+     * it may read, so that a page may have few or none and yet not be the last.
+     */
+    public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
+        return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+            int limit = query.limit().orElse(limits.namesPerPageMax());
+            if (limit < 1 || limit > limits.namesPerPageMax()) {
+                throw new InvalidArgument("limit", limit + " is not within 1.." + limits.namesPerPageMax());
+            }
+            if (query.prefix().length() > Tag.BYTES_MAX) {
+                throw new InvalidArgument("prefix", "longer than " + Tag.BYTES_MAX + " bytes of UTF-8");
+            }
+            Optional<String> after = query.cursor()
+                    .filter(text -> !text.isEmpty())
+                    .map(text -> NamesCursor.parse(text).after());
+            // The cursor to the next page has to fit as well: it is as long as an entry, in base64.
+            PageBuilder page = new PageBuilder(
+                    limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> gate.mayRead(caller, entry));
+            if (cluster.get().isAlone()) {
+                replica.visitEntries(query.prefix(), after, page);
+                return answer(page.end(false, replica.isHolding()));
+            }
+            int batch = caller.isUnlimited() ? limit : Math.max(limit, ENTRIES_SIFTED_MIN);
+            return filled(page, after, false, from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
+        });
+    }
+
+    /** Reads on past hidden entries, so that the cursor of the page names one that its reader may see. */
+    private static CompletionStage<NamesPage> filled(
+            PageBuilder page,
+            Optional<String> after,
+            boolean degradedSoFar,
+            Function<Optional<String>, CompletionStage<EntryPage>> entries) {
+        return entries.apply(after).thenCompose(found -> {
+            List<String> read = found.entries();
+            for (String entry : read) {
+                if (!page.test(entry)) {
+                    break;
+                }
+            }
+            boolean degraded = degradedSoFar || found.degraded();
+            return found.more() && !read.isEmpty() && page.awaitsItsFirst()
+                    ? filled(page, Optional.of(read.get(read.size() - 1)), degraded, entries)
+                    : answer(page.end(found.more(), degraded));
+        });
+    }
+
+    private static <T> CompletionStage<T> answer(T value) {
+        return CompletableFuture.completedFuture(value);
+    }
+}

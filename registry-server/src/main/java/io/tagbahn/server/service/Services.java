@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+/** The services of one node. Every edge (Thrift, HTTP, DNS, SPARQL) calls the same instances, behind the same guard. */
+public record Services(
+        RequestGuard guard,
+        RegistryService registry,
+        DiscoveryService discovery,
+        RegistrationsService registrations,
+        SemanticService semantic,
+        OntologyService ontologies,
+        WatchService watches,
+        AccessService access) {}
