@@ -3,32 +3,75 @@ package io.tagbahn.server.edge;
 
 import io.tagbahn.model.Criticality;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** How much calls of a route matter when not all can be served, and what their time tells. */
+/**
+ * The operations of the public APIs and how admission control treats each. Thrift, HTTP and DNS all read this table.
+ *
+ * <p>Lease and token writes are shed last. Listings, semantic queries and watches are shed first. Status is never shed.
+ */
 public enum Operation {
-    /** Never refused: it tells how the node is. */
-    ALWAYS(Optional.empty(), false),
-    LEASE(Optional.of(Criticality.CRITICAL), true),
-    LOOKUP(Optional.of(Criticality.NORMAL), true),
-    ONTOLOGY(Optional.of(Criticality.NORMAL), false),
-    /** Listings, queries by meaning, watches: refused first. */
-    LISTING(Optional.of(Criticality.SHEDDABLE), false);
+    REGISTER("register", Criticality.CRITICAL, true),
+    ADVERTISE("advertise", Criticality.CRITICAL, true),
+    HEARTBEAT("heartbeat", Criticality.CRITICAL, true),
+    DEREGISTER("deregister", Criticality.CRITICAL, true),
+    SET_STATUS("setStatus", Criticality.CRITICAL, true),
+    CREATE_TOKEN("createToken", Criticality.CRITICAL, true),
+    REVOKE_TOKEN("revokeToken", Criticality.CRITICAL, true),
 
+    DISCOVER("discover", Criticality.NORMAL, true),
+    TAG_DISCOVER("tagDiscover", Criticality.NORMAL, true),
+    OWNERS("owners", Criticality.NORMAL, true),
+    MEMBERS("members", Criticality.NORMAL, true),
+
+    LIST_TOKENS("listTokens", Criticality.NORMAL, false),
+    GET_ONTOLOGY("getOntology", Criticality.NORMAL, false),
+    LIST_ONTOLOGIES("listOntologies", Criticality.NORMAL, false),
+    PUT_ONTOLOGY("putOntology", Criticality.NORMAL, false),
+    REMOVE_ONTOLOGY("removeOntology", Criticality.NORMAL, false),
+
+    SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
+    SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
+    CATALOG("catalog", Criticality.SHEDDABLE, false),
+    WATCH("watch", Criticality.SHEDDABLE, false),
+
+    STATUS("status", null, false),
+
+    // The rest exist over HTTP only.
+    GET_INSTANCE(null, Criticality.NORMAL, true),
+    LIST_INSTANCES(null, Criticality.SHEDDABLE, false),
+
+    /** A request to a mounted resource that may be shed, such as a SPARQL query. */
+    RESOURCE(null, Criticality.SHEDDABLE, false),
+
+    /** Health probes, metrics and static files, which operators need most during overload. */
+    DIAGNOSTIC(null, null, false);
+
+    private final Optional<String> thriftMethod;
     private final Optional<Criticality> criticality;
-    private final boolean isQuick;
+    private final boolean feedsConcurrencyLimit;
 
-    Operation(Optional<Criticality> criticality, boolean isQuick) {
-        this.criticality = criticality;
-        this.isQuick = isQuick;
+    Operation(@Nullable String thriftMethod, @Nullable Criticality criticality, boolean feedsConcurrencyLimit) {
+        this.thriftMethod = Optional.ofNullable(thriftMethod);
+        this.criticality = Optional.ofNullable(criticality);
+        this.feedsConcurrencyLimit = feedsConcurrencyLimit;
     }
 
-    /** Absent where calls are never refused. */
+    /** Returns the method's name in the IDL, or empty if the operation has no Thrift method. */
+    public Optional<String> thriftMethod() {
+        return thriftMethod;
+    }
+
+    /** Returns the criticality used for load shedding, or empty if the operation is never shed. */
     public Optional<Criticality> criticality() {
         return criticality;
     }
 
-    /** Whether how long its calls take tells how busy other nodes are. */
-    public boolean isQuick() {
-        return isQuick;
+    /**
+     * Returns true if the operation's latency is a sample for the adaptive concurrency limit. It is not for operations
+     * that are slow by nature or wait for a change: their latency says nothing about the load on other nodes.
+     */
+    public boolean feedsConcurrencyLimit() {
+        return feedsConcurrencyLimit;
     }
 }

@@ -6,6 +6,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.net.LoopTimes;
 import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.server.edge.Operation;
 import java.net.SocketAddress;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ import java.util.Optional;
  */
 final class DnsAdmission {
 
-    private static final Criticality KIND = Criticality.NORMAL;
+    private static final Criticality KIND = Operation.DISCOVER.criticality().orElseThrow();
 
     private final AdmissionController front;
     private final LoopTimes times;

@@ -229,7 +229,8 @@ final class Exchange {
             ended.accept(this, new Outcome.Failed(e));
             return;
         }
-        if (at.route().kind().isQuick() && !outcome.toCompletableFuture().isDone()) {
+        if (at.route().kind().feedsConcurrencyLimit()
+                && !outcome.toCompletableFuture().isDone()) {
             waits = true;
             waitsAs = at.route().kind().criticality().orElse(Criticality.NORMAL);
             door.ifPresent(loop -> loop.waits(waitsAs));

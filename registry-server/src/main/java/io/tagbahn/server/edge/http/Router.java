@@ -105,7 +105,7 @@ public final class Router {
                 method,
                 resource.path(),
                 Set.of(ANY),
-                resource.mayBeRefused() ? Operation.LISTING : Operation.ALWAYS,
+                resource.mayBeRefused() ? Operation.RESOURCE : Operation.DIAGNOSTIC,
                 call -> resource.answer(call.request()).thenApply(response -> HttpReply.of(() -> response)));
     }
 

@@ -59,23 +59,24 @@ final class InstanceRoutes {
                         "GET",
                         INSTANCES,
                         InstanceFilter.and("service", "tag", "limit", "cursor"),
-                        Operation.LISTING,
+                        Operation.LIST_INSTANCES,
                         this::instances),
-                new Route("POST", INSTANCES, Set.of(), Operation.LEASE, this::registerNew),
-                new Route("GET", INSTANCE, Set.of(), Operation.LOOKUP, this::instance),
-                new Route("PUT", INSTANCE, Set.of(), Operation.LEASE, this::register),
-                new Route("DELETE", INSTANCE, Set.of("generation"), Operation.LEASE, this::deregister),
-                new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.LEASE, this::renew),
-                new Route("PUT", INSTANCE + "/status", Set.of(), Operation.LEASE, this::setStatus),
-                new Route("POST", "/v1/heartbeats", Set.of(), Operation.LEASE, this::heartbeat),
+                new Route("POST", INSTANCES, Set.of(), Operation.REGISTER, this::registerNew),
+                new Route("GET", INSTANCE, Set.of(), Operation.GET_INSTANCE, this::instance),
+                new Route("PUT", INSTANCE, Set.of(), Operation.REGISTER, this::register),
+                new Route("DELETE", INSTANCE, Set.of("generation"), Operation.DEREGISTER, this::deregister),
+                new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.HEARTBEAT, this::renew),
+                new Route("PUT", INSTANCE + "/status", Set.of(), Operation.SET_STATUS, this::setStatus),
+                new Route("POST", "/v1/heartbeats", Set.of(), Operation.HEARTBEAT, this::heartbeat),
                 new Route(
                         "GET",
                         "/v1/services/{name}/instances",
                         InstanceFilter.and("tag"),
-                        Operation.LOOKUP,
+                        Operation.DISCOVER,
                         this::instancesOfService),
-                new Route("GET", "/v1/lookups", InstanceFilter.and("tag"), Operation.LOOKUP, this::lookup),
-                new Route("POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.LOOKUP, this::lookupOfMany));
+                new Route("GET", "/v1/lookups", InstanceFilter.and("tag"), Operation.TAG_DISCOVER, this::lookup),
+                new Route(
+                        "POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.TAG_DISCOVER, this::lookupOfMany));
     }
 
     // ------------------------------------------------------------ registering

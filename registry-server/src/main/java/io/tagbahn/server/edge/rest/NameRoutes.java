@@ -38,8 +38,8 @@ final class NameRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/v1/entries", PAGED, Operation.LISTING, this::entries),
-                new Route("GET", "/v1/services", PAGED, Operation.LISTING, this::services));
+                new Route("GET", "/v1/entries", PAGED, Operation.SERVICE_NAMES, this::entries),
+                new Route("GET", "/v1/services", PAGED, Operation.SERVICE_NAMES, this::services));
     }
 
     private CompletionStage<HttpReply> entries(HttpCall call) {

@@ -25,11 +25,11 @@ final class NodeRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/health/live", Set.of(), Operation.ALWAYS, this::live),
-                new Route("GET", "/health/ready", Set.of(), Operation.ALWAYS, this::ready),
-                new Route("GET", "/v1/status", Set.of(), Operation.ALWAYS, this::status),
-                new Route("GET", "/v1/members", Set.of(), Operation.LOOKUP, this::members),
-                new Route("GET", "/v1/owners", Set.of("tag"), Operation.LOOKUP, this::owners));
+                new Route("GET", "/health/live", Set.of(), Operation.DIAGNOSTIC, this::live),
+                new Route("GET", "/health/ready", Set.of(), Operation.DIAGNOSTIC, this::ready),
+                new Route("GET", "/v1/status", Set.of(), Operation.STATUS, this::status),
+                new Route("GET", "/v1/members", Set.of(), Operation.MEMBERS, this::members),
+                new Route("GET", "/v1/owners", Set.of("tag"), Operation.OWNERS, this::owners));
     }
 
     private static CompletionStage<HttpReply> now(HttpReply reply) {

@@ -47,7 +47,11 @@ final class PrometheusSdRoutes {
 
     List<Route> routes() {
         return List.of(new Route(
-                "GET", "/v1/sd", InstanceFilter.and("service", "tag", "port"), Operation.LISTING, this::targets));
+                "GET",
+                "/v1/sd",
+                InstanceFilter.and("service", "tag", "port"),
+                Operation.LIST_INSTANCES,
+                this::targets));
     }
 
     private CompletionStage<HttpReply> targets(HttpCall call) {

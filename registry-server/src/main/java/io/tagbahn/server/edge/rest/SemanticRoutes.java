@@ -45,11 +45,11 @@ final class SemanticRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/v1/matches", QUERY, Operation.LISTING, this::matches),
-                new Route("GET", ONTOLOGIES, Set.of(), Operation.ONTOLOGY, this::list),
-                new Route("GET", ONTOLOGY, Set.of(), Operation.ONTOLOGY, this::get),
-                new Route("PUT", ONTOLOGY, Set.of("dryRun"), Operation.ONTOLOGY, this::put),
-                new Route("DELETE", ONTOLOGY, Set.of(), Operation.ONTOLOGY, this::remove));
+                new Route("GET", "/v1/matches", QUERY, Operation.SEMANTIC_DISCOVER, this::matches),
+                new Route("GET", ONTOLOGIES, Set.of(), Operation.LIST_ONTOLOGIES, this::list),
+                new Route("GET", ONTOLOGY, Set.of(), Operation.GET_ONTOLOGY, this::get),
+                new Route("PUT", ONTOLOGY, Set.of("dryRun"), Operation.PUT_ONTOLOGY, this::put),
+                new Route("DELETE", ONTOLOGY, Set.of(), Operation.REMOVE_ONTOLOGY, this::remove));
     }
 
     /** The query that parameters make up. */

@@ -106,7 +106,7 @@ final class StaticFiles {
         Map<String, String> headers = new LinkedHashMap<>(more);
         headers.put("etag", tag);
         headers.put("cache-control", "no-cache");
-        return new Route("GET", path, Set.of(), Operation.ALWAYS, call -> {
+        return new Route("GET", path, Set.of(), Operation.DIAGNOSTIC, call -> {
             boolean known = call.request()
                     .header("if-none-match")
                     .filter(tags -> tags.contains(tag))

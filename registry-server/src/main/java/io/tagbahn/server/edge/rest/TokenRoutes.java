@@ -40,9 +40,9 @@ final class TokenRoutes {
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", TOKENS, Set.of(), Operation.LOOKUP, this::list),
-                new Route("POST", TOKENS, Set.of(), Operation.LEASE, this::create),
-                new Route("DELETE", TOKENS + "/{id}", Set.of(), Operation.LEASE, this::revoke));
+                new Route("GET", TOKENS, Set.of(), Operation.LIST_TOKENS, this::list),
+                new Route("POST", TOKENS, Set.of(), Operation.CREATE_TOKEN, this::create),
+                new Route("DELETE", TOKENS + "/{id}", Set.of(), Operation.REVOKE_TOKEN, this::revoke));
     }
 
     private CompletionStage<HttpReply> list(HttpCall call) {

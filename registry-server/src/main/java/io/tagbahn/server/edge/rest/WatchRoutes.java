@@ -38,12 +38,12 @@ final class WatchRoutes {
         Set<String> watched = new TreeSet<>(SemanticRoutes.QUERY);
         watched.addAll(Set.of("tag", "token", "waitMillis"));
         return List.of(
-                new Route("GET", "/v1/watch", watched, Operation.LISTING, this::watch),
+                new Route("GET", "/v1/watch", watched, Operation.WATCH, this::watch),
                 new Route(
                         "GET",
                         "/v1/catalog",
                         Set.of("token", "limit", "waitMillis"),
-                        Operation.LISTING,
+                        Operation.CATALOG,
                         this::catalog));
     }
 

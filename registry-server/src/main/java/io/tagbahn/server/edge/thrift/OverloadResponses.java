@@ -5,6 +5,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.rpc.EncodedResponse;
+import io.tagbahn.server.edge.Operation;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Registry;
 import io.tagbahn.wire.WireErrors;
@@ -29,14 +30,13 @@ final class OverloadResponses {
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
     private final Criticality criticality;
-    private final boolean isQuick;
+    private final boolean feedsConcurrencyLimit;
     private final Optional<EncodedResponse> elsewhere;
     private final List<Optional<EncodedResponse>> later = new ArrayList<>();
 
-    private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(
-            Criticality criticality, boolean isQuick, Supplier<R> result) {
-        this.criticality = criticality;
-        this.isQuick = isQuick;
+    private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(Operation operation, Supplier<R> result) {
+        this.criticality = operation.criticality().orElseThrow();
+        this.feedsConcurrencyLimit = operation.feedsConcurrencyLimit();
         this.elsewhere = ready(result, Signal.TRY_ELSEWHERE, Optional.empty());
         for (long millis : WAITS_MILLIS) {
             later.add(ready(result, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
@@ -52,30 +52,27 @@ final class OverloadResponses {
 
     private static Map<String, OverloadResponses> byMethod() {
         Map<String, OverloadResponses> all = new HashMap<>();
-        Criticality leases = Criticality.CRITICAL;
-        all.put("register", new OverloadResponses(leases, true, Registry.register_result::new));
-        all.put("advertise", new OverloadResponses(leases, true, Discovery.advertise_result::new));
-        all.put("heartbeat", new OverloadResponses(leases, true, Discovery.heartbeat_result::new));
-        all.put("deregister", new OverloadResponses(leases, true, Discovery.deregister_result::new));
-        all.put("setStatus", new OverloadResponses(leases, true, Discovery.setStatus_result::new));
-        all.put("createToken", new OverloadResponses(leases, true, Discovery.createToken_result::new));
-        all.put("revokeToken", new OverloadResponses(leases, true, Discovery.revokeToken_result::new));
-        Criticality usual = Criticality.NORMAL;
-        all.put("listTokens", new OverloadResponses(usual, false, Discovery.listTokens_result::new));
-        all.put("discover", new OverloadResponses(usual, true, Discovery.discover_result::new));
-        all.put("tagDiscover", new OverloadResponses(usual, true, Discovery.tagDiscover_result::new));
-        all.put("owners", new OverloadResponses(usual, true, Discovery.owners_result::new));
-        all.put("members", new OverloadResponses(usual, true, Discovery.members_result::new));
-        all.put("getOntology", new OverloadResponses(usual, false, Discovery.getOntology_result::new));
-        all.put("listOntologies", new OverloadResponses(usual, false, Discovery.listOntologies_result::new));
-        all.put("putOntology", new OverloadResponses(usual, false, Discovery.putOntology_result::new));
-        all.put("removeOntology", new OverloadResponses(usual, false, Discovery.removeOntology_result::new));
-        Criticality first = Criticality.SHEDDABLE;
-        all.put("serviceNames", new OverloadResponses(first, false, Discovery.serviceNames_result::new));
-        all.put("semanticDiscover", new OverloadResponses(first, false, Discovery.semanticDiscover_result::new));
-        all.put("catalog", new OverloadResponses(first, false, Discovery.catalog_result::new));
-        all.put("watch", new OverloadResponses(first, false, Discovery.watch_result::new));
+        for (Operation operation : Operation.values()) {
+            if (operation.criticality().isPresent()) {
+                operation.thriftMethod().ifPresent(method -> all.put(method, encode(operation, method)));
+            }
+        }
         return all;
+    }
+
+    private static <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses encode(
+            Operation operation, String method) {
+        // The Thrift compiler nests METHOD_result in the class of the service that declares the method.
+        Class<?> service = operation == Operation.REGISTER ? Registry.class : Discovery.class;
+        try {
+            @SuppressWarnings("unchecked") // every generated struct is a TBase of its own type
+            R empty = (R) Class.forName(service.getName() + "$" + method + "_result")
+                    .getConstructor()
+                    .newInstance();
+            return new OverloadResponses(operation, empty::deepCopy);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the IDL has no method " + method, e);
+        }
     }
 
     /** Those of a method; absent where it is never refused, as the one that tells a node's status. */
@@ -89,8 +86,8 @@ final class OverloadResponses {
     }
 
     /** Whether how long its calls take tells how busy other nodes are: not where they are long, or wait for a change. */
-    boolean isQuick() {
-        return isQuick;
+    boolean feedsConcurrencyLimit() {
+        return feedsConcurrencyLimit;
     }
 
     /** Sends the caller to another node. */

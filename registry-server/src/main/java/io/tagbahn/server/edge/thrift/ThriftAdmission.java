@@ -56,14 +56,14 @@ public final class ThriftAdmission implements AdmissionHook {
         @Override
         public void waits(String method) {
             OverloadResponses.of(method)
-                    .filter(OverloadResponses::isQuick)
+                    .filter(OverloadResponses::feedsConcurrencyLimit)
                     .ifPresent(of -> loop.waits(of.criticality()));
         }
 
         @Override
         public void answered(String method, long tookNanos) {
             OverloadResponses.of(method)
-                    .filter(OverloadResponses::isQuick)
+                    .filter(OverloadResponses::feedsConcurrencyLimit)
                     .ifPresent(of -> loop.answered(of.criticality(), tookNanos));
         }
     }
