@@ -8,6 +8,9 @@ import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.http.HttpLimits;
 import io.tagbahn.server.edge.http.HttpServer;
 import io.tagbahn.server.edge.http.HttpStats;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.edge.http.Router;
+import io.tagbahn.server.edge.http.TracedRoutes;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.rest.RestApi;
 import io.tagbahn.server.service.Services;
@@ -15,6 +18,7 @@ import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -58,7 +62,10 @@ final class HttpPort implements AutoCloseable {
             return Optional.empty();
         }
         ListenAddress listen = http.listen().get();
-        RestApi api = RestApi.of(services, resources, tracing);
+        Router router = new Router(
+                routes(services),
+                resources,
+                route -> tracing.map(tracer -> TracedRoutes.of(route, tracer)).orElse(route));
         HttpLimits limits = http.limits().withConnectionsMax(connectionsMax);
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());
@@ -66,7 +73,8 @@ final class HttpPort implements AutoCloseable {
             HttpServer server = HttpServer.start(
                     loops,
                     listen.socketAddress(),
-                    api,
+                    router,
+                    services.guard()::authenticate,
                     door,
                     meters,
                     limits,
@@ -85,6 +93,13 @@ final class HttpPort implements AutoCloseable {
                     listen);
             return Optional.empty();
         }
+    }
+
+    /** The routes of all HTTP APIs, one line per API. */
+    private static List<Route> routes(Services services) {
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(RestApi.routes(services));
+        return routes;
     }
 
     InetSocketAddress address() {

@@ -128,7 +128,7 @@ final class Exchange {
     void expect(long bodyBytes) {
         if (bodyBytes > UNKNOWN_BYTES_MAX && !isKnown && refusal.isEmpty()) {
             try {
-                shared.api.checkKnown(Headers.context(Headers.of(request.headers())));
+                shared.authenticator.accept(Headers.context(Headers.of(request.headers())));
                 isKnown = true;
             } catch (RegistryException e) {
                 refusal = Optional.of(Problems.of(e).response());
@@ -156,7 +156,7 @@ final class Exchange {
         RequestTarget asked = RequestTarget.parse(request.uri());
         target = asked;
         String method = request.method().name();
-        found = shared.api.routes().find(method, asked);
+        found = shared.router.find(method, asked);
         if (found instanceof Router.Found.NoSuchPath) {
             return Optional.of(Problems.noPath(asked.path()).response());
         } else if (found instanceof Router.Found.NoSuchMethod other) {

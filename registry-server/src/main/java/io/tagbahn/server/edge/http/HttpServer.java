@@ -11,12 +11,12 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.rest.RestApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The HTTP port of a node. */
 // Channels report what fails through their handlers: the futures that their methods answer say nothing new.
@@ -90,6 +91,8 @@ public final class HttpServer implements AutoCloseable {
      * Binds and serves.
      *
      * @param bind port 0 takes a free one
+     * @param authenticator throws a {@code RegistryException} if the caller is not authenticated; called before a large
+     *     request body is read
      * @param tls makes the engine of each new connection, so that new certificates hold from the next one on; absent where
      *     connections are plain
      * @throws UncheckedIOException if the address can't be bound
@@ -97,14 +100,16 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(
             EventLoops loops,
             InetSocketAddress bind,
-            RestApi api,
+            Router router,
+            Consumer<CallContext> authenticator,
             AdmissionController front,
             CallMeters meters,
             HttpLimits limits,
             InstantSource clock,
             Optional<TlsProvider> tls) {
         boolean isLocal = bind.getAddress() != null && bind.getAddress().isLoopbackAddress();
-        return new HttpServer(bind, new HttpShared(isLocal, api, front, meters, limits, loops, clock, tls));
+        return new HttpServer(
+                bind, new HttpShared(isLocal, router, authenticator, front, meters, limits, loops, clock, tls));
     }
 
     /** The address that is bound. */

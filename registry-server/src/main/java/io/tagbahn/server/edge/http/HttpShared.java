@@ -5,17 +5,18 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.FastThreadLocal;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.rest.RestApi;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ final class HttpShared {
 
     private static final long LOG_PAUSE_NANOS = 1_000_000_000L;
 
-    final RestApi api;
+    final Router router;
+    final Consumer<CallContext> authenticator;
     final AdmissionController front;
     final HttpMeters meters;
     final HttpLimits limits;
@@ -55,7 +57,8 @@ final class HttpShared {
 
     HttpShared(
             boolean isLocal,
-            RestApi api,
+            Router router,
+            Consumer<CallContext> authenticator,
             AdmissionController front,
             CallMeters meters,
             HttpLimits limits,
@@ -65,8 +68,9 @@ final class HttpShared {
         this.isLocal = isLocal || limits.localNamesOnly();
         this.tls = tls;
         this.clock = clock;
-        this.api = api;
-        this.meters = new HttpMeters(meters, api.routes());
+        this.router = router;
+        this.authenticator = authenticator;
+        this.meters = new HttpMeters(meters, router);
         this.front = front;
         this.limits = limits;
         this.loops = loops;

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,9 +36,7 @@ final class OpenApiDocumentTest {
 
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are looked at, nothing is called
     private static List<Route> routes() {
-        return RestApi.of(new Services(null, null, null, null, null, null, null, null), List.of(), Optional.empty())
-                .routes()
-                .all();
+        return RestApi.routes(new Services(null, null, null, null, null, null, null, null));
     }
 
     @Test
