@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.AccessService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireAccess;
@@ -14,35 +14,31 @@ final class AccessEdge {
 
     /** @param gate that has let the calls in */
     static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
-        RpcService.Builder service = RpcService.builder();
+        ThriftMethods service = new ThriftMethods();
         service.method(
                 "createToken",
                 Discovery.createToken_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.createToken_result(),
-                        () -> access.create(
-                                        WireAccess.fromWire(arguments.getQuery()),
-                                        gate.operating(arguments.getQuery().getContext(), call))
-                                .thenApply(WireAccess::toWire),
-                        Discovery.createToken_result::setSuccess));
+                Discovery.createToken_result::new,
+                Discovery.createToken_result::setSuccess,
+                (arguments, call) -> access.create(
+                                WireAccess.fromWire(arguments.getQuery()),
+                                gate.operating(arguments.getQuery().getContext(), call))
+                        .thenApply(WireAccess::toWire));
         service.method(
                 "listTokens",
                 Discovery.listTokens_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.listTokens_result(),
-                        () -> access.list(gate.admitted(arguments.getContext(), call))
-                                .thenApply(all ->
-                                        all.stream().map(WireAccess::toWire).toList()),
-                        Discovery.listTokens_result::setSuccess));
+                Discovery.listTokens_result::new,
+                Discovery.listTokens_result::setSuccess,
+                (arguments, call) -> access.list(gate.admitted(arguments.getContext(), call))
+                        .thenApply(all -> all.stream().map(WireAccess::toWire).toList()));
         service.method(
                 "revokeToken",
                 Discovery.revokeToken_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.revokeToken_result(),
-                        () -> access.revoke(
-                                arguments.getQuery().getId(),
-                                gate.operating(arguments.getQuery().getContext(), call)),
-                        Discovery.revokeToken_result::setSuccess));
+                Discovery.revokeToken_result::new,
+                Discovery.revokeToken_result::setSuccess,
+                (arguments, call) -> access.revoke(
+                        arguments.getQuery().getId(),
+                        gate.operating(arguments.getQuery().getContext(), call)));
         return service.build();
     }
 }

@@ -8,7 +8,7 @@ import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.OntologyPut;
 import io.tagbahn.server.service.OntologyService;
 import io.tagbahn.server.service.SemanticDiscoverResult;
@@ -44,56 +44,49 @@ final class SemanticEdge {
     /** @param door that has let the calls in */
     static RpcService serviceOf(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
         SemanticEdge edge = new SemanticEdge(meaning, ontologies, door);
-        RpcService.Builder service = RpcService.builder();
+        ThriftMethods service = new ThriftMethods();
         edge.addQueries(service);
         edge.addOntologies(service);
         return service.build();
     }
 
-    private void addQueries(RpcService.Builder service) {
+    private void addQueries(ThriftMethods service) {
         service.method(
                 "semanticDiscover",
                 Discovery.semanticDiscover_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.semanticDiscover_result(),
-                        () -> semanticDiscover(arguments.getQuery(), call),
-                        Discovery.semanticDiscover_result::setSuccess));
+                Discovery.semanticDiscover_result::new,
+                Discovery.semanticDiscover_result::setSuccess,
+                (arguments, call) -> semanticDiscover(arguments.getQuery(), call));
     }
 
-    private void addOntologies(RpcService.Builder service) {
+    private void addOntologies(ThriftMethods service) {
         service.method(
                 "putOntology",
                 Discovery.putOntology_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.putOntology_result(),
-                        () -> put(arguments.getQuery(), call).thenApply(WireOntology::toWire),
-                        Discovery.putOntology_result::setSuccess));
+                Discovery.putOntology_result::new,
+                Discovery.putOntology_result::setSuccess,
+                (arguments, call) -> put(arguments.getQuery(), call).thenApply(WireOntology::toWire));
         service.method(
                 "getOntology",
                 Discovery.getOntology_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.getOntology_result(),
-                        () -> get(arguments.getQuery(), call),
-                        Discovery.getOntology_result::setSuccess));
+                Discovery.getOntology_result::new,
+                Discovery.getOntology_result::setSuccess,
+                (arguments, call) -> get(arguments.getQuery(), call));
         service.method(
                 "listOntologies",
                 Discovery.listOntologies_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.listOntologies_result(),
-                        () -> ontologies
-                                .list(context(arguments.getContext(), call))
-                                .thenApply(all ->
-                                        all.stream().map(WireOntology::toWire).toList()),
-                        Discovery.listOntologies_result::setSuccess));
+                Discovery.listOntologies_result::new,
+                Discovery.listOntologies_result::setSuccess,
+                (arguments, call) -> ontologies
+                        .list(context(arguments.getContext(), call))
+                        .thenApply(all -> all.stream().map(WireOntology::toWire).toList()));
         service.method(
                 "removeOntology",
                 Discovery.removeOntology_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.removeOntology_result(),
-                        () -> ontologies.remove(
-                                WireOntology.iri(arguments.getQuery().getIri()),
-                                door.operating(arguments.getQuery().getContext(), call)),
-                        (result, done) -> {}));
+                Discovery.removeOntology_result::new,
+                (arguments, call) -> ontologies.remove(
+                        WireOntology.iri(arguments.getQuery().getIri()),
+                        door.operating(arguments.getQuery().getContext(), call)));
     }
 
     private CompletionStage<SemanticResult> semanticDiscover(SemanticQuery wire, RpcCall call) {

@@ -8,7 +8,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.DiscoverResult;
 import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.NamesQuery;
@@ -57,7 +57,7 @@ public final class ThriftEdge {
     /** @param door that has let the calls in */
     public static RpcService serviceOf(Services services, ThriftAdmission door) {
         ThriftEdge edge = new ThriftEdge(services, door);
-        RpcService.Builder service = RpcService.builder();
+        ThriftMethods service = new ThriftMethods();
         edge.addWrites(service);
         edge.addReads(service);
         edge.addCluster(service);
@@ -67,113 +67,97 @@ public final class ThriftEdge {
                 .build();
     }
 
-    private void addWrites(RpcService.Builder service) {
+    private void addWrites(ThriftMethods service) {
         service.method(
                 "register",
                 Registry.register_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Registry.register_result(),
-                        () -> register(arguments.getQuery(), call),
-                        Registry.register_result::setSuccess));
+                Registry.register_result::new,
+                Registry.register_result::setSuccess,
+                (arguments, call) -> register(arguments.getQuery(), call));
         service.method(
                 "advertise",
                 Discovery.advertise_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.advertise_result(),
-                        () -> register(arguments.getQuery(), call),
-                        Discovery.advertise_result::setSuccess));
+                Discovery.advertise_result::new,
+                Discovery.advertise_result::setSuccess,
+                (arguments, call) -> register(arguments.getQuery(), call));
         service.method(
                 "heartbeat",
                 Discovery.heartbeat_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.heartbeat_result(),
-                        () -> registry.heartbeat(
-                                        WireLease.fromWire(arguments.getQuery()),
-                                        context(arguments.getQuery().getContext(), call))
-                                .thenApply(WireLease::toWire),
-                        Discovery.heartbeat_result::setSuccess));
+                Discovery.heartbeat_result::new,
+                Discovery.heartbeat_result::setSuccess,
+                (arguments, call) -> registry.heartbeat(
+                                WireLease.fromWire(arguments.getQuery()),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(WireLease::toWire));
         service.method(
-                "deregister",
-                Discovery.deregister_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.deregister_result(),
-                        () -> {
-                            LeaseRef lease = WireLease.fromWire(
-                                    "lease", arguments.getQuery().getLease());
-                            return registry.deregister(
-                                    lease, context(arguments.getQuery().getContext(), call));
-                        },
-                        (result, done) -> {}));
+                "deregister", Discovery.deregister_args::new, Discovery.deregister_result::new, (arguments, call) -> {
+                    LeaseRef lease =
+                            WireLease.fromWire("lease", arguments.getQuery().getLease());
+                    return registry.deregister(
+                            lease, context(arguments.getQuery().getContext(), call));
+                });
         service.method(
                 "setStatus",
                 Discovery.setStatus_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.setStatus_result(),
-                        () -> setStatus(arguments.getQuery(), call),
-                        (result, done) -> {}));
+                Discovery.setStatus_result::new,
+                (arguments, call) -> setStatus(arguments.getQuery(), call));
     }
 
-    private void addReads(RpcService.Builder service) {
+    private void addReads(ThriftMethods service) {
         service.method(
                 "discover",
                 Discovery.discover_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.discover_result(),
-                        () -> discovery
-                                .discover(
-                                        arguments.getQuery().getServiceName(),
-                                        context(arguments.getQuery().getContext(), call))
-                                .thenApply(ThriftEdge::toWire),
-                        Discovery.discover_result::setSuccess));
+                Discovery.discover_result::new,
+                Discovery.discover_result::setSuccess,
+                (arguments, call) -> discovery
+                        .discover(
+                                arguments.getQuery().getServiceName(),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(ThriftEdge::toWire));
         service.method(
                 "tagDiscover",
                 Discovery.tagDiscover_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.tagDiscover_result(),
-                        () -> discovery
-                                .tagDiscover(
-                                        arguments.getQuery().getServiceTags(),
-                                        context(arguments.getQuery().getContext(), call))
-                                .thenApply(ThriftEdge::toWire),
-                        Discovery.tagDiscover_result::setSuccess));
+                Discovery.tagDiscover_result::new,
+                Discovery.tagDiscover_result::setSuccess,
+                (arguments, call) -> discovery
+                        .tagDiscover(
+                                arguments.getQuery().getServiceTags(),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(ThriftEdge::toWire));
         service.method(
                 "serviceNames",
                 Discovery.serviceNames_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.serviceNames_result(),
-                        () -> discovery
-                                .serviceNames(
-                                        fromWire(arguments.getQuery()),
-                                        context(arguments.getQuery().getContext(), call))
-                                .thenApply(WireDiscovery::toWire),
-                        Discovery.serviceNames_result::setSuccess));
+                Discovery.serviceNames_result::new,
+                Discovery.serviceNames_result::setSuccess,
+                (arguments, call) -> discovery
+                        .serviceNames(
+                                fromWire(arguments.getQuery()),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(WireDiscovery::toWire));
     }
 
-    private void addCluster(RpcService.Builder service) {
+    private void addCluster(ThriftMethods service) {
         service.method(
                 "members",
                 Discovery.members_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.members_result(),
-                        () -> registry.members(context(arguments.getContext(), call))
-                                .thenApply(members -> members.stream()
-                                        .map(WireCluster::toWire)
-                                        .toList()),
-                        Discovery.members_result::setSuccess));
+                Discovery.members_result::new,
+                Discovery.members_result::setSuccess,
+                (arguments, call) -> registry.members(context(arguments.getContext(), call))
+                        .thenApply(members ->
+                                members.stream().map(WireCluster::toWire).toList()));
         service.method(
                 "owners",
                 Discovery.owners_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.owners_result(),
-                        () -> registry.owners(arguments.getTag(), context(arguments.getContext(), call)),
-                        Discovery.owners_result::setSuccess));
+                Discovery.owners_result::new,
+                Discovery.owners_result::setSuccess,
+                (arguments, call) -> registry.owners(arguments.getTag(), context(arguments.getContext(), call)));
         service.method(
                 "status",
                 Discovery.status_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.status_result(),
-                        () -> CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))),
-                        Discovery.status_result::setSuccess));
+                Discovery.status_result::new,
+                Discovery.status_result::setSuccess,
+                (arguments, call) ->
+                        CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))));
     }
 
     /** Answered in every state and to everybody, so a context that is none counts as none. */

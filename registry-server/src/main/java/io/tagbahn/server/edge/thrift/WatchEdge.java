@@ -7,7 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.WatchService;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
@@ -35,21 +35,19 @@ final class WatchEdge {
     /** @param door that has let the calls in */
     static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
         WatchEdge edge = new WatchEdge(watches, door);
-        RpcService.Builder service = RpcService.builder();
+        ThriftMethods service = new ThriftMethods();
         service.method(
                 "catalog",
                 Discovery.catalog_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.catalog_result(),
-                        () -> edge.catalog(arguments.getQuery(), call).thenApply(WatchEdge::toWire),
-                        Discovery.catalog_result::setSuccess));
+                Discovery.catalog_result::new,
+                Discovery.catalog_result::setSuccess,
+                (arguments, call) -> edge.catalog(arguments.getQuery(), call).thenApply(WatchEdge::toWire));
         service.method(
                 "watch",
                 Discovery.watch_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Discovery.watch_result(),
-                        () -> edge.watch(arguments.getQuery(), call),
-                        Discovery.watch_result::setSuccess));
+                Discovery.watch_result::new,
+                Discovery.watch_result::setSuccess,
+                (arguments, call) -> edge.watch(arguments.getQuery(), call));
         return service.build();
     }
 
