@@ -595,8 +595,25 @@
         <test.excludedGroups/>
       </properties>
     </profile>
+    <!-- Runs slow and other tests alike. A test named with -Dtest or -Dit.test runs even if it is slow. -->
     <profile>
       <id>all-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
       <properties>
         <test.excludedGroups/>
       </properties>

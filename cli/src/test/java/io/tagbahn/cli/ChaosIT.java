@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code bench chaos}: what may never happen, however slow the machine. */
+@Tag("slow")
 final class ChaosIT {
 
     private static final Duration RUN_MAX = Duration.ofMinutes(15);

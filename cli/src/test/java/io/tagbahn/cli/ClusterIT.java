@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of processes on this machine. */
+@Tag("slow")
 final class ClusterIT {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java of the image, made as the Dockerfile makes it, from the JDK of the tests. */
+@Tag("slow")
 final class ContainerRuntimeIT {
 
     private static final long BUILD_SECONDS_MAX = 240;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@org.junit.jupiter.api.Tag("new-jdk")
 class HealthCheckTest {
 
     private static final HealthCheck TCP = HealthCheck.of(new HealthProbe.Tcp());

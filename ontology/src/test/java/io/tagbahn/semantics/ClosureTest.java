@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@org.junit.jupiter.api.Tag("new-jdk")
 class ClosureTest {
 
     private static final String SUB_CLASS = "http://www.w3.org/2000/01/rdf-schema#subClassOf";

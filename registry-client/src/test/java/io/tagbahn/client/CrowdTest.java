@@ -16,11 +16,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hundreds of clients of three nodes, in virtual time: what they do to a registry that is overloaded or was gone. */
+@Tag("slow")
 class CrowdTest {
 
     private static final int NODES = 3;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The flow of the thesis, on its case study. */
+@org.junit.jupiter.api.Tag("new-jdk")
 class SemanticIndexTest {
 
     private static final String NS = "http://example.org/obras#";

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loads, short ones, on nodes in this process; what makes the load and the echo are processes of their own. */
+@Tag("slow")
 final class LoadBenchIT {
 
     private static final long GENERATION = 1_000;

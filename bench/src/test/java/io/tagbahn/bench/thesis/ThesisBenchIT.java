@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The experiments themselves, small, on nodes in this process and an echo in another. */
+@org.junit.jupiter.api.Tag("slow")
 final class ThesisBenchIT {
 
     @TempDir

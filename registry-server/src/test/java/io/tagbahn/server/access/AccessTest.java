@@ -20,8 +20,10 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("new-jdk")
 class AccessTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");

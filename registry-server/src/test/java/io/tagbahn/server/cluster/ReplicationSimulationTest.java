@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Whole clusters in virtual time. {@code -Dcluster.seeds=N} runs N seeds in place of a few, beginning behind
  * {@code -Dcluster.seed=S}.
  */
+@Tag("slow")
 class ReplicationSimulationTest {
 
     private static final int SEEDS = 8;

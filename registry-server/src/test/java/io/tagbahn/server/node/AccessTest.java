@@ -48,10 +48,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens at the Thrift port of nodes that want them. */
+@Tag("new-jdk")
 class AccessTest {
 
     private static final String NS = "http://example.org/works#";

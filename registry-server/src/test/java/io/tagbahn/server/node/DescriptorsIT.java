@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * which the node ends connections by itself are a quarter of what they are; clients whose connections end come again.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the limit is set by ulimit")
+@Tag("slow")
 class DescriptorsIT {
 
     private static final int FILES_MAX = 256;

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** The DNS port of a node, asked over real sockets through a client that shares no code with it. */
+@Tag("new-jdk")
 class DnsTest {
 
     private static final String OBRA = "http://example.org/obras#Obra";

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with keys, over sockets of the loopback. */
+@Tag("new-jdk")
 final class EncryptedClusterTest {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Properties of membership in simulated clusters; {@code -Dswim.seeds=N} runs more seeds than the few by default. */
+@Tag("slow")
 class SwimClusterTest {
 
     static LongStream seeds() {

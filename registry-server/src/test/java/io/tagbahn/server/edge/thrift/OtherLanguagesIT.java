@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Where a language is not installed its test is skipped, unless TAGBAHN_REQUIRE_CLIENTS is set.
  */
+@Tag("slow")
 class OtherLanguagesIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
