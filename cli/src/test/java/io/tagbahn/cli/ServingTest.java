@@ -78,7 +78,7 @@ final class ServingTest {
                         .as(given)
                         .contains(given.substring(0, given.indexOf('=')))
                         .contains(number)
-                        .containsPattern("legal")
+                        .containsPattern("must be (between|at least|at most)")
                         .doesNotContain("Exception");
                 assertThat(outcome.out()).as(given).isEmpty();
             }

@@ -4,18 +4,16 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.Settings;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a node as they come together: a file, {@code --set}, options; later ones win. */
@@ -52,19 +50,15 @@ public final class NodeSettings {
     }
 
     private static Map<String, String> fromFile(Path file) {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
+        try {
+            return Settings.readFile(file);
         } catch (NoSuchFileException e) {
             throw new UsageError("no such file: --config " + file);
         } catch (CharacterCodingException e) {
             throw new UsageError("--config " + file + " is not valid UTF-8");
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             throw new UsageError("--config " + file + " cannot be read: " + e.getMessage());
         }
-        Map<String, String> settings = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
-        return settings;
     }
 
     /**

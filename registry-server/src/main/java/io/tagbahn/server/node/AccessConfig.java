@@ -2,85 +2,49 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.node.config.AccessSettings;
+import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.security.TlsFiles;
-import java.net.InetAddress;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Who may call a node, and how calls travel.
+ * Settings for the authentication and encryption of clients.
  *
- * @param mode absent: follows from where the node listens
- * @param anonymousReads whether calls without a token may read
- * @param plain whether tokens may travel unencrypted beyond the loopback
- * @param tokensMax tokens that are known, revoked ones among them
- * @param tls of the ports for clients; absent where they are plain
+ * @param mode if empty, open on loopback and tokens elsewhere
+ * @param anonymousReads whether requests without a token may read
+ * @param plain whether tokens may be sent unencrypted beyond loopback
+ * @param tokensMax stored tokens, including revoked ones
+ * @param tls the files for the client ports; empty if TLS is off
  */
 public record AccessConfig(
         Optional<AccessMode> mode, boolean anonymousReads, boolean plain, int tokensMax, Optional<TlsFiles> tls) {
 
     static AccessConfig of(Settings settings) {
-        Optional<AccessMode> mode = settings.optional("access.mode")
-                .map(text -> Stream.of(AccessMode.values())
-                        .filter(each -> each.toString().equals(text))
-                        .findFirst()
-                        .orElseThrow(() -> new InvalidConfig("access.mode", text, "open and tokens are legal")));
-        String anonymous = settings.text("access.anonymous");
-        if (!anonymous.equals("none") && !anonymous.equals("read")) {
-            throw new InvalidConfig("access.anonymous", anonymous, "none and read are legal");
-        }
         return new AccessConfig(
-                mode,
-                anonymous.equals("read"),
-                settings.isTrue("access.plain"),
-                settings.count("access.tokens"),
-                tls(settings));
-    }
-
-    private static Optional<TlsFiles> tls(Settings settings) {
-        Optional<Path> certificate = path(settings, "tls.cert");
-        Optional<Path> key = path(settings, "tls.key");
-        Optional<Path> clients = path(settings, "tls.client-ca");
-        if (certificate.isPresent() != key.isPresent()) {
-            String missing = certificate.isPresent() ? "tls.key" : "tls.cert";
-            throw new InvalidConfig(missing, "", "tls.cert and tls.key are given together, or neither is");
-        }
-        if (clients.isPresent() && certificate.isEmpty()) {
-            throw new InvalidConfig(
-                    "tls.client-ca", clients.get().toString(), "tls.cert and tls.key are needed with it");
-        }
-        return certificate.map(file -> new TlsFiles(file, key.orElseThrow(), clients));
-    }
-
-    private static Optional<Path> path(Settings settings, String name) {
-        try {
-            return settings.optional(name).map(Path::of);
-        } catch (InvalidPathException e) {
-            throw new InvalidConfig(name, settings.text(name), e.getReason());
-        }
+                settings.get(AccessSettings.MODE),
+                settings.get(AccessSettings.ANONYMOUS),
+                settings.get(AccessSettings.PLAIN),
+                settings.get(AccessSettings.TOKENS),
+                AccessSettings.tls(settings));
     }
 
     /**
-     * Whether calls at an address need tokens.
+     * Returns the access mode of a listener.
      *
-     * @param setting names the address, for people
-     * @throws InvalidConfig where others than this machine reach the address and nothing is said about who may call
+     * @param setting the setting that holds the address, for the error message
+     * @throws InvalidConfig if tokens would be sent unencrypted beyond loopback and the operator has not allowed that
      */
-    AccessMode modeAt(String setting, ListenAddress address) {
-        InetAddress bound = address.socketAddress().getAddress();
-        boolean local = bound != null && bound.isLoopbackAddress();
-        AccessMode here = mode.orElse(local ? AccessMode.OPEN : AccessMode.TOKENS);
-        if (local || here == AccessMode.OPEN || tls.isPresent() || plain) {
-            return here;
+    AccessMode modeAt(Setting<?> setting, ListenAddress address) {
+        boolean loopback = address.isLoopback();
+        AccessMode effective = mode.orElse(loopback ? AccessMode.OPEN : AccessMode.TOKENS);
+        if (loopback || effective == AccessMode.OPEN || tls.isPresent() || plain) {
+            return effective;
         }
-        throw new InvalidConfig(
-                setting,
+        throw setting.invalid(
                 address.toString(),
-                "other machines reach this address, so either set tls.cert and tls.key (calls then need tokens:"
-                        + " 'tagbahn token bootstrap' makes the first), or access.plain=true where something else"
-                        + " encrypts, or access.mode=open, which lets whoever reaches it read and change everything");
+                "other machines can reach this address; set tls.cert and tls.key (requests then need a token;"
+                        + " 'tagbahn token bootstrap' creates the first), or access.plain=true if a proxy encrypts"
+                        + " the traffic, or access.mode=open to let anyone read and change everything");
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.node.config.NodeSettings;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -42,8 +43,7 @@ final class AdvertisedAddress {
                     .flatMap(Optional::stream)
                     .findFirst()
                     .map(address -> Host.ofAddress(address.getAddress()))
-                    .orElseThrow(() -> new InvalidConfig(
-                            "node.advertise",
+                    .orElseThrow(() -> NodeSettings.ADVERTISE.invalid(
                             "",
                             "the machine has no address but the loopback: give one under which others reach the node"));
         } catch (SocketException e) {

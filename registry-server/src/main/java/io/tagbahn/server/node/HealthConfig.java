@@ -2,54 +2,21 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.model.Host;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.health.HealthLimits;
 import io.tagbahn.server.health.probe.AddressRange;
 import io.tagbahn.server.health.probe.ProbeTargets;
-import io.tagbahn.server.node.config.Setting;
+import io.tagbahn.server.node.config.HealthSettings;
 import io.tagbahn.server.node.config.Settings;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a node checks instances.
+ * Settings of active health checks.
  *
- * @param on whether it does at all; instances with a check go by their heartbeats otherwise
- * @param allowed ranges of addresses that may be checked; empty for all
- * @param denied ranges that may not
+ * @param on whether the node runs checks; if not, only heartbeats count
+ * @param allowed address ranges that may be probed; empty allows all
+ * @param denied address ranges that are never probed
  */
 public record HealthConfig(boolean on, HealthLimits terms, List<AddressRange> allowed, List<AddressRange> denied) {
-
-    public static final List<Setting> SETTINGS = List.of(
-            Setting.text(
-                    "health.checks",
-                    "true",
-                    "Whether the node checks instances that ask for it; `false` has it go by heartbeats alone."),
-            Setting.text(
-                    "health.allow",
-                    "",
-                    "Ranges of addresses that may be checked, `10.0.0.0/8,fd00::/8`; none allows all that are not"
-                            + " denied, the loopback only where the node itself is reached there."),
-            Setting.text(
-                    "health.deny",
-                    "169.254.0.0/16,fe80::/10,fd00:ec2::254",
-                    "Ranges of addresses that are never checked, be they allowed. The default are link-local addresses,"
-                            + " where machines in clouds find their secrets."),
-            Setting.count(
-                    "health.instances",
-                    10_000,
-                    1,
-                    1_000_000,
-                    "Instances that the node checks; more go by their heartbeats alone."),
-            Setting.count("health.per-second", 2_000, 1, 100_000, "Checks that the node begins within a second."),
-            Setting.count(
-                    "health.in-flight",
-                    500,
-                    1,
-                    20_000,
-                    "Checks under way at a time, and as many again that other nodes ask for. Each takes a connection."));
-
-    private static final int RANGES_MAX = 256;
 
     public HealthConfig {
         allowed = List.copyOf(allowed);
@@ -58,34 +25,17 @@ public record HealthConfig(boolean on, HealthLimits terms, List<AddressRange> al
 
     static HealthConfig of(Settings settings) {
         return new HealthConfig(
-                settings.isTrue("health.checks"),
+                settings.get(HealthSettings.CHECKS),
                 new HealthLimits(
-                        settings.count("health.instances"),
-                        settings.count("health.per-second"),
-                        settings.count("health.in-flight")),
-                ranges(settings, "health.allow"),
-                ranges(settings, "health.deny"));
+                        settings.get(HealthSettings.INSTANCES),
+                        settings.get(HealthSettings.PER_SECOND),
+                        settings.get(HealthSettings.IN_FLIGHT)),
+                settings.get(HealthSettings.ALLOW),
+                settings.get(HealthSettings.DENY));
     }
 
-    /** What a node that is reached at this host may check. */
+    /** Returns the addresses that a node advertising this host may probe. */
     ProbeTargets targets(Host advertised) {
         return new ProbeTargets(allowed, denied, ProbeTargets.isLoopback(advertised));
-    }
-
-    private static List<AddressRange> ranges(Settings settings, String key) {
-        List<AddressRange> ranges = new ArrayList<>();
-        for (String text : settings.text(key).split(",", -1)) {
-            if (!text.isBlank()) {
-                try {
-                    ranges.add(AddressRange.parse(text.strip()));
-                } catch (InvalidArgument e) {
-                    throw new InvalidConfig(key, text.strip(), e.reason());
-                }
-            }
-        }
-        if (ranges.size() > RANGES_MAX) {
-            throw new InvalidConfig(key, ranges.size() + " ranges", "at most " + RANGES_MAX + " are legal");
-        }
-        return ranges;
     }
 }

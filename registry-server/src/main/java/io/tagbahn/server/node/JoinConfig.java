@@ -2,20 +2,22 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node finds its cluster.
+ * Settings for finding and joining a cluster.
  *
- * @param listen where it listens to other nodes; follows from where it listens to all where absent
- * @param seeds public addresses of nodes
- * @param keys directory of the node's keys; absent where nodes talk plainly
- * @param plain whether nodes may talk to each other unencrypted beyond the loopback
- * @param connectionsMax connections of other nodes open at once
- * @param forget how long nodes that are gone stay in the list of members
+ * @param listen the address for other nodes; if empty, derived from the Thrift address
+ * @param seeds the Thrift addresses of nodes to join
+ * @param keys the directory of the cluster keys; empty if traffic between nodes is unencrypted
+ * @param plain whether unencrypted traffic between nodes is allowed beyond loopback
+ * @param connectionsMax open connections from other nodes
+ * @param forget the time a departed node stays in the member list
  */
 public record JoinConfig(
         Optional<ListenAddress> listen,
@@ -25,10 +27,17 @@ public record JoinConfig(
         int connectionsMax,
         Duration forget) {
 
-    /** Nodes named as seeds. */
-    static final int SEEDS_MAX = 64;
-
     public JoinConfig {
         seeds = List.copyOf(seeds);
+    }
+
+    static JoinConfig of(Settings settings) {
+        return new JoinConfig(
+                settings.get(ClusterSettings.LISTEN),
+                settings.get(ClusterSettings.SEEDS),
+                settings.get(ClusterSettings.KEYS_DIR),
+                settings.get(ClusterSettings.PLAIN),
+                settings.get(ClusterSettings.CONNECTIONS),
+                settings.get(ClusterSettings.FORGET));
     }
 }

@@ -1,34 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.server.node.config.LimitSettings;
+import io.tagbahn.server.node.config.RpcSettings;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.server.store.StoreLimits;
 
 /**
- * How much a node takes in, and gives out in one answer.
+ * The capacity of the store and the size limits of requests and responses.
  *
- * @param writesQueuedMax writes that may wait for their turn
+ * @param writesQueuedMax the length of the write queue
  */
 public record LimitsConfig(StoreLimits store, ServiceLimits service, int writesQueuedMax) {
 
-    /** What a message takes besides the answer: frame, method name, the fields around it. */
+    /** Space reserved in a response for the frame header, the method name and the enclosing fields. */
     private static final int ENVELOPE_BYTES = 1_024;
 
     static LimitsConfig of(Settings settings) {
         return new LimitsConfig(
                 new StoreLimits(
-                        settings.count("limits.instances"),
-                        settings.count("limits.entries"),
-                        settings.count("limits.tags-per-registration"),
-                        settings.count("rpc.frame-bytes") / 4 * 3,
-                        settings.count("limits.tombstones"),
-                        settings.count("limits.operator-statuses")),
+                        settings.get(LimitSettings.INSTANCES),
+                        settings.get(LimitSettings.ENTRIES),
+                        settings.get(LimitSettings.TAGS_PER_REGISTRATION),
+                        settings.get(RpcSettings.FRAME_BYTES) / 4 * 3,
+                        settings.get(LimitSettings.TOMBSTONES),
+                        settings.get(LimitSettings.OPERATOR_STATUSES)),
                 new ServiceLimits(
-                        settings.count("limits.tags-per-query"),
-                        settings.count("limits.leases-per-heartbeat"),
-                        settings.count("limits.names-per-page"),
-                        settings.count("rpc.frame-bytes") - ENVELOPE_BYTES),
-                settings.count("limits.queued-writes"));
+                        settings.get(LimitSettings.TAGS_PER_QUERY),
+                        settings.get(LimitSettings.LEASES_PER_HEARTBEAT),
+                        settings.get(LimitSettings.NAMES_PER_PAGE),
+                        settings.get(RpcSettings.FRAME_BYTES) - ENVELOPE_BYTES),
+                settings.get(LimitSettings.QUEUED_WRITES));
     }
 }

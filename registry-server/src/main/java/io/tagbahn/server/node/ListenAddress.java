@@ -45,6 +45,12 @@ public record ListenAddress(Host host, int port) {
                 .orElseGet(() -> new InetSocketAddress(host.toString(), port));
     }
 
+    /** Returns whether only this machine can reach the address. Resolves a host name. */
+    public boolean isLoopback() {
+        InetAddress address = socketAddress().getAddress();
+        return address != null && address.isLoopbackAddress();
+    }
+
     @Override
     public String toString() {
         return host.toString().indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;

@@ -15,6 +15,8 @@ import io.tagbahn.server.gossip.DuplicateNodeId;
 import io.tagbahn.server.gossip.Gossip;
 import io.tagbahn.server.gossip.MembershipConfig;
 import io.tagbahn.server.gossip.MembershipStore;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.PlainPackets;
@@ -79,8 +81,7 @@ final class MemberPort implements AutoCloseable {
             return true;
         }
         if (!config.joining().seeds().isEmpty()) {
-            throw new InvalidConfig(
-                    "cluster.plain",
+            throw ClusterSettings.PLAIN.invalid(
                     "false",
                     "a node that wants tokens, or listens to more than the loopback, joins others only with keys"
                             + " (cluster.keys-dir), or where messages between nodes may go unencrypted"
@@ -190,19 +191,15 @@ final class MemberPort implements AutoCloseable {
         try {
             gossip.awaitJoined(JOIN_MAX);
         } catch (DuplicateNodeId e) {
-            throw new InvalidConfig("node.id", self.id(), String.valueOf(e.getMessage()));
+            throw NodeSettings.ID.invalid(self.id(), String.valueOf(e.getMessage()));
         } catch (Unauthorized e) {
             String why = String.valueOf(e.getMessage());
             if (config.joining().seeds().isEmpty()) {
-                throw new InvalidConfig(
-                        "node.data-dir",
-                        config.dataDirectory().toString(),
-                        "among the members that it remembers, " + why);
+                throw NodeSettings.DATA_DIR.invalid(
+                        config.dataDirectory().toString(), "among the members that it remembers, " + why);
             }
-            throw new InvalidConfig(
-                    "cluster.seeds",
-                    config.joining().seeds().stream().map(HostPort::toString).collect(Collectors.joining(",")),
-                    why);
+            throw ClusterSettings.SEEDS.invalid(
+                    config.joining().seeds().stream().map(HostPort::toString).collect(Collectors.joining(",")), why);
         }
     }
 

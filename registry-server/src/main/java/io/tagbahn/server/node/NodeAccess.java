@@ -8,6 +8,7 @@ import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ReloadingTls;
@@ -58,7 +59,7 @@ final class NodeAccess implements AutoCloseable {
         try {
             return ReloadingTls.open(files, clock);
         } catch (BadKeys e) {
-            throw new InvalidConfig("tls.cert", files.certificate().toString(), String.valueOf(e.getMessage()));
+            throw AccessSettings.TLS_CERT.invalid(files.certificate().toString(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -2,6 +2,9 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.HttpSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
@@ -36,10 +39,10 @@ record NodeResources(
 
     /** Tokens are needed at all ports where they are at one. */
     private static AccessMode mode(NodeConfig config) {
-        AccessMode rpc = config.access().modeAt("node.listen", config.listen());
+        AccessMode rpc = config.access().modeAt(NodeSettings.LISTEN, config.listen());
         AccessMode http = config.http()
                 .listen()
-                .map(listen -> config.access().modeAt("http.listen", listen))
+                .map(listen -> config.access().modeAt(HttpSettings.LISTEN, listen))
                 .orElse(rpc);
         return rpc == AccessMode.TOKENS ? rpc : http;
     }
@@ -52,7 +55,7 @@ record NodeResources(
         try {
             return Optional.of(ClusterKeys.open(folder.get(), config.cluster().name(), id, sources.clock()));
         } catch (BadKeys e) {
-            throw new InvalidConfig("cluster.keys-dir", folder.get().toString(), String.valueOf(e.getMessage()));
+            throw ClusterSettings.KEYS_DIR.invalid(folder.get().toString(), String.valueOf(e.getMessage()));
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.server.node.config.NumberRange;
 import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.service.ServiceLimits;
@@ -20,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +49,6 @@ class NodeConfigTest {
         assertThat(config.cluster().replicas()).isEqualTo(3);
         assertThat(config.drain()).isEqualTo(Duration.ofSeconds(5));
         assertThat(config.lease())
-                .isEqualTo(LeaseTerms.defaults())
                 .isEqualTo(new LeaseTerms(
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
@@ -54,7 +56,6 @@ class NodeConfigTest {
                         Duration.ofMinutes(10),
                         Duration.ofDays(7)));
         assertThat(config.limits().store())
-                .isEqualTo(StoreLimits.defaults())
                 .isEqualTo(new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
@@ -155,38 +156,44 @@ class NodeConfigTest {
                         Duration.ofMillis(4)));
     }
 
-    static Stream<Setting> numericSettings() {
+    static Stream<Setting<?>> numericSettings() {
         return Settings.ALL.stream().filter(setting -> setting.kind().isNumeric());
     }
 
     @ParameterizedTest
     @MethodSource("numericSettings")
-    void numbersPastTwoToThe31AreHonouredOrRefusedWithTheirRange(Setting setting) {
+    void numbersPastTwoToThe31AreHonouredOrRefusedWithTheirRange(Setting<?> setting) {
         for (BigInteger power : POWERS) {
             for (String unit : units(setting)) {
                 String value = power + unit;
                 BigInteger exact = power.multiply(BigInteger.valueOf(factor(unit)));
-                boolean legal = exact.compareTo(BigInteger.valueOf(setting.min())) >= 0
-                        && exact.compareTo(BigInteger.valueOf(setting.max())) <= 0;
+                boolean legal = exact.compareTo(
+                                        BigInteger.valueOf(range(setting).min()))
+                                >= 0
+                        && exact.compareTo(BigInteger.valueOf(range(setting).max())) <= 0;
                 if (legal) {
-                    assertThat(setting.number(value)).isEqualTo(exact.longValueExact());
+                    assertThat(range(setting).parse(value)).isEqualTo(exact.longValueExact());
                 } else {
                     assertThatThrownBy(() -> NodeConfig.parse(Map.of(setting.key(), value)))
                             .isInstanceOf(InvalidConfig.class)
                             .hasMessageContaining(setting.key())
                             .hasMessageContaining(value)
-                            .hasMessageContaining(setting.legal());
+                            .hasMessageContaining(range(setting).toString());
                 }
             }
         }
     }
 
-    private static List<String> units(Setting setting) {
+    private static List<String> units(Setting<?> setting) {
         return switch (setting.kind()) {
             case DURATION -> List.of("ms", "s", "d");
             case BYTES -> List.of("", "MiB");
-            case COUNT, TEXT, ADDRESS, PATH -> List.of("");
+            case COUNT, TEXT, BOOLEAN, LIST, ADDRESS, PATH -> List.of("");
         };
+    }
+
+    private static NumberRange range(Setting<?> setting) {
+        return setting.range().orElseThrow();
     }
 
     private static long factor(String unit) {
@@ -200,13 +207,16 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @MethodSource("numericSettings")
-    void bothEndsOfTheRangeAreLegalAndBothNeighboursAreNot(Setting setting) {
+    void bothEndsOfTheRangeAreLegalAndBothNeighboursAreNot(Setting<?> setting) {
         String unit = setting.kind() == Setting.Kind.DURATION ? "ms" : "";
 
-        assertThat(setting.number(setting.min() + unit)).isEqualTo(setting.min());
-        assertThat(setting.number(setting.max() + unit)).isEqualTo(setting.max());
-        for (String value : List.of(setting.min() - 1 + unit, setting.max() + 1 + unit, "", "-1", "1e3", "x", "1.5s")) {
-            assertThatThrownBy(() -> setting.number(value)).as(value).isInstanceOf(InvalidConfig.class);
+        assertThat(range(setting).parse(range(setting).min() + unit))
+                .isEqualTo(range(setting).min());
+        assertThat(range(setting).parse(range(setting).max() + unit))
+                .isEqualTo(range(setting).max());
+        for (String value : List.of(
+                range(setting).min() - 1 + unit, range(setting).max() + 1 + unit, "", "-1", "1e3", "x", "1.5s")) {
+            assertThatThrownBy(() -> setting.parse(value)).as(value).isInstanceOf(InvalidConfig.class);
         }
     }
 
@@ -255,9 +265,42 @@ class NodeConfigTest {
     }
 
     @Test
-    void documentedTableIsTheOneInForce() throws IOException {
-        assertThat(Files.readString(Path.of("..", "docs", "configuration.md")))
-                .as("docs/configuration.md holds this table")
-                .contains(Settings.table());
+    void byteOrderMarkCrlfAndLetterCaseAreAccepted(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("node.properties"), "\uFEFFcluster.plain=TRUE\r\nhttp.listen=Off\r\nnode.drain=2S\r\n");
+
+        assertThat(NodeConfig.load(file, Map.of()))
+                .isEqualTo(NodeConfig.parse(Map.of("cluster.plain", "true", "http.listen", "off", "node.drain", "2s")));
+    }
+
+    @Test
+    void errorNamesTheKeyTheValueAndWhatIsAllowed() {
+        assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.replicas", "0")))
+                .hasMessage("cluster.replicas = 0: must be between 1 and 64");
+        assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.plain", "yes")))
+                .hasMessage("cluster.plain = yes: must be one of true, false");
+        assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.seeds", "a:1, b")))
+                .hasMessageStartingWith("cluster.seeds = b: ");
+        assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.seeds", "a:1,".repeat(65))))
+                .hasMessage("cluster.seeds = 65 items: must have at most 64 items");
+    }
+
+    @Test
+    void arbitraryTextIsAcceptedOrRejectedAsInvalidConfig() {
+        Random random = new Random(19);
+        List<String> pieces = List.of(
+                "0", "1", "99999999999", "-", ".", ",", "=", ":", "/", " ", "s", "MiB", "off", "[", "\0", "\u0130");
+        for (Setting<?> setting : Settings.ALL) {
+            for (int i = 0; i < 200; i++) {
+                String text = random.ints(random.nextInt(5), 0, pieces.size())
+                        .mapToObj(pieces::get)
+                        .collect(Collectors.joining());
+                try {
+                    setting.parse(text);
+                } catch (InvalidConfig e) {
+                    assertThat(e.key()).as(text).isEqualTo(setting.key());
+                }
+            }
+        }
     }
 }

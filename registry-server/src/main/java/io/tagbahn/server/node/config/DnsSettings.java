@@ -4,10 +4,7 @@ package io.tagbahn.server.node.config;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.edge.dns.DnsTerms;
-import io.tagbahn.server.node.AccessConfig;
-import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.ListenAddress;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,132 +12,114 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** How the settings say what is answered over DNS. */
+/** The {@code dns.*} settings: the DNS server. */
 public final class DnsSettings {
 
-    private static final Duration DAY = Duration.ofDays(1);
-
-    static final List<Setting> SETTINGS = List.of(
-            Setting.text(
-                    "dns.listen",
-                    "off",
-                    "Where the node answers DNS, over UDP and TCP, as `127.0.0.1:8600`; `off` answers nowhere. Answers go to"
-                            + " whoever reaches the address, since DNS carries no tokens: beyond the loopback"
-                            + " `access.anonymous=read` has to allow it."),
-            Setting.text("dns.domain", "tagbahn.", "Domain under which all names lie; the same on all nodes."),
-            Setting.text(
-                    "dns.concepts",
-                    "",
-                    "Short names of concepts, `LABEL=IRI` with commas between: what offers the concept is found as"
-                            + " `LABEL.concept.DOMAIN`. The same on all nodes."),
-            Setting.duration(
-                    "dns.ttl",
-                    "1s",
-                    Duration.ZERO,
-                    DAY,
-                    "How long answers may be remembered, in whole seconds. An instance that is gone is asked for so much"
-                            + " longer."),
-            Setting.duration(
-                    "dns.negative-ttl",
-                    "3s",
-                    Duration.ofSeconds(1),
-                    Duration.ofHours(1),
-                    "How long it may be remembered that there is nothing, in whole seconds."),
-            Setting.bytes(
-                    "dns.udp-bytes",
-                    "1232",
-                    DnsTerms.UDP_BYTES_MIN,
-                    DnsTerms.UDP_BYTES_LIMIT,
-                    "The longest answer over UDP, to those that say that they take as long a one. Longer ones than 1232 are"
-                            + " cut into pieces on their way."),
-            Setting.count(
-                    "dns.connections",
-                    1_024,
-                    1,
-                    1_000_000,
-                    "Connections for DNS open at once; more are closed as they" + " come."),
-            Setting.duration(
-                    "dns.idle-timeout",
-                    "10s",
-                    Duration.ofMillis(10),
-                    DAY,
-                    "How long a connection for DNS may take until its next query is whole, or its answers are taken."));
-
-    private static final String OFF = "off";
-    private static final String ANY_PORT = "127.0.0.1:0";
-
-    /** Between two concepts; not within the IRI of one, which may hold a comma. */
-    private static final Pattern BETWEEN =
+    /** Commas or spaces before the next {@code LABEL=scheme:}. An IRI may itself contain commas. */
+    private static final Pattern CONCEPT_SEPARATOR =
             Pattern.compile("[,\\s]+(?=[A-Za-z0-9][A-Za-z0-9-]*=[A-Za-z][A-Za-z0-9+.-]*:)");
+
+    public static final Setting<Optional<ListenAddress>> LISTEN = Setting.of(
+            "dns.listen",
+            Setting.Kind.ADDRESS,
+            "off",
+            NodeSettings::addressOrOff,
+            "UDP and TCP address for DNS, or `off`. DNS carries no tokens, so a node that requires them"
+                    + " needs `access.anonymous=read`.");
+
+    public static final Setting<String> DOMAIN = Setting.of(
+            "dns.domain", Setting.Kind.TEXT, "tagbahn.", text -> text, "Domain of all names. Same on all nodes.");
+
+    public static final Setting<Map<String, String>> CONCEPTS = Setting.of(
+            "dns.concepts",
+            Setting.Kind.LIST,
+            "",
+            DnsSettings::parseConcepts,
+            "`LABEL=IRI` pairs. `LABEL.concept.DOMAIN` resolves to the concept's providers. Same on all" + " nodes.");
+
+    public static final Setting<Duration> TTL =
+            Setting.duration("dns.ttl", "1s", Duration.ZERO, Duration.ofDays(1), "TTL of answers, in whole seconds.");
+
+    public static final Setting<Duration> NEGATIVE_TTL = Setting.duration(
+            "dns.negative-ttl",
+            "3s",
+            Duration.ofSeconds(1),
+            Duration.ofHours(1),
+            "TTL of negative answers, in whole seconds.");
+
+    public static final Setting<Integer> UDP_BYTES = Setting.bytes(
+            "dns.udp-bytes",
+            "1232",
+            DnsTerms.UDP_BYTES_MIN,
+            DnsTerms.UDP_BYTES_LIMIT,
+            "Largest UDP response to EDNS clients. More than 1232 risks IP fragmentation.");
+
+    public static final Setting<Integer> CONNECTIONS =
+            Setting.count("dns.connections", 1_024, 1, 1_000_000, "Open TCP connections.");
+
+    public static final Setting<Duration> IDLE_TIMEOUT = Setting.duration(
+            "dns.idle-timeout",
+            "10s",
+            Duration.ofMillis(10),
+            Duration.ofDays(1),
+            "Time a TCP client has to send a query or read a response.");
+
+    static final List<Setting<?>> ALL =
+            List.of(LISTEN, DOMAIN, CONCEPTS, TTL, NEGATIVE_TTL, UDP_BYTES, CONNECTIONS, IDLE_TIMEOUT);
 
     private DnsSettings() {}
 
-    /** Absent where nothing is. */
-    public static Optional<DnsTerms> of(Settings settings, AccessConfig access) {
-        String listen = settings.text("dns.listen");
-        // What is off is checked all the same: a bad value should show before it is turned on.
-        ListenAddress address = address(listen.equals(OFF) ? ANY_PORT : listen);
-        if (!listen.equals(OFF)) {
-            checkAccess(address, access);
-        }
+    /** Returns empty if DNS is off. The other settings are validated either way. */
+    public static Optional<DnsTerms> read(Settings settings) {
+        Optional<ListenAddress> listen = settings.get(LISTEN);
+        listen.ifPresent(address -> checkAnonymousReads(settings, address));
         try {
-            DnsTerms terms = new DnsTerms(
-                    address.socketAddress(),
-                    settings.text("dns.domain"),
-                    settings.duration("dns.ttl"),
-                    settings.duration("dns.negative-ttl"),
-                    concepts(settings.text("dns.concepts")),
-                    settings.count("dns.udp-bytes"),
-                    settings.count("dns.connections"),
-                    settings.duration("dns.idle-timeout"));
-            return listen.equals(OFF) ? Optional.empty() : Optional.of(terms);
+            DnsTerms config = new DnsTerms(
+                    listen.orElseGet(() -> ListenAddress.parse("127.0.0.1:0")).socketAddress(),
+                    settings.get(DOMAIN),
+                    settings.get(TTL),
+                    settings.get(NEGATIVE_TTL),
+                    settings.get(CONCEPTS),
+                    settings.get(UDP_BYTES),
+                    settings.get(CONNECTIONS),
+                    settings.get(IDLE_TIMEOUT));
+            return listen.map(address -> config);
         } catch (InvalidArgument e) {
-            String key = switch (e.field()) {
-                case "ttl" -> "dns.ttl";
-                case "negativeTtl" -> "dns.negative-ttl";
-                case "concepts" -> "dns.concepts";
-                case "udpBytesMax" -> "dns.udp-bytes";
-                default -> "dns.domain";
+            Setting<?> setting = switch (e.field()) {
+                case "ttl" -> TTL;
+                case "negativeTtl" -> NEGATIVE_TTL;
+                case "concepts" -> CONCEPTS;
+                case "udpBytesMax" -> UDP_BYTES;
+                default -> DOMAIN;
             };
-            throw new InvalidConfig(key, settings.text(key), e.reason());
+            throw settings.invalid(setting, e.reason());
         }
     }
 
-    private static ListenAddress address(String text) {
-        try {
-            return ListenAddress.parse(text);
-        } catch (InvalidArgument e) {
-            throw new InvalidConfig("dns.listen", text, "off or HOST:PORT is legal: " + e.field() + " " + e.reason());
+    private static void checkAnonymousReads(Settings settings, ListenAddress address) {
+        AccessMode mode =
+                settings.get(AccessSettings.MODE).orElse(address.isLoopback() ? AccessMode.OPEN : AccessMode.TOKENS);
+        if (mode != AccessMode.OPEN && !settings.get(AccessSettings.ANONYMOUS)) {
+            throw settings.invalid(
+                    LISTEN,
+                    "DNS carries no tokens, so anyone who reaches this address can read the registry;"
+                            + " set access.anonymous=read (or access.mode=open) to allow that");
         }
     }
 
-    /** Whoever asks over DNS has no token to show. */
-    private static void checkAccess(ListenAddress address, AccessConfig access) {
-        InetAddress bound = address.socketAddress().getAddress();
-        boolean local = bound != null && bound.isLoopbackAddress();
-        AccessMode mode = access.mode().orElse(local ? AccessMode.OPEN : AccessMode.TOKENS);
-        if (mode != AccessMode.OPEN && !access.anonymousReads()) {
-            throw new InvalidConfig(
-                    "dns.listen",
-                    address.toString(),
-                    "DNS carries no tokens, so whoever reaches this address reads what is registered:"
-                            + " set access.anonymous=read (or access.mode=open) where they may");
-        }
-    }
-
-    private static Map<String, String> concepts(String text) {
+    private static Map<String, String> parseConcepts(String text) {
         Map<String, String> concepts = new LinkedHashMap<>();
-        for (String each : BETWEEN.split(text.strip(), -1)) {
-            int equals = each.indexOf('=');
-            if (each.isEmpty()) {
+        for (String pair : CONCEPT_SEPARATOR.split(text, -1)) {
+            if (pair.isEmpty()) {
                 continue;
             }
+            int equals = pair.indexOf('=');
             if (equals < 0) {
-                throw new InvalidConfig("dns.concepts", each, "LABEL=IRI is legal");
+                throw Setting.invalidValue("expected LABEL=IRI, got '" + pair + "'");
             }
-            String label = each.substring(0, equals);
-            if (concepts.put(label, each.substring(equals + 1)) != null) {
-                throw new InvalidConfig("dns.concepts", each, "'" + label + "' stands there twice");
+            String label = pair.substring(0, equals);
+            if (concepts.put(label, pair.substring(equals + 1)) != null) {
+                throw Setting.invalidValue("duplicate label '" + label + "'");
             }
         }
         return concepts;

@@ -1,38 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.node.InvalidConfig;
-import java.math.BigInteger;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * One option of a node: its key, what values it takes, and what it is where nothing is said.
+ * One node setting: its key, type, default, range and description. Read its value with {@link Settings#get}.
  *
- * @param min least legal number, in bytes, milliseconds or pieces; 0 and unused where the value is no number
- * @param max largest legal number
+ * @param <T> the type of the parsed value
  */
-public record Setting(String key, Kind kind, String byDefault, long min, long max, String meaning) {
+public final class Setting<T> {
 
-    /** What values look like. */
+    /** The syntax of a value, as the settings reference names it. */
     public enum Kind {
         TEXT("text"),
-        ADDRESS("HOST:PORT"),
+        BOOLEAN("boolean"),
+        LIST("list"),
+        ADDRESS("address"),
         PATH("path"),
         COUNT("number"),
         BYTES("size"),
         DURATION("duration");
 
-        private final String shown;
+        private final String label;
 
-        Kind(String shown) {
-            this.shown = shown;
+        Kind(String label) {
+            this.label = label;
         }
 
         @Override
         public String toString() {
-            return shown;
+            return label;
         }
 
         public boolean isNumeric() {
@@ -40,110 +46,182 @@ public record Setting(String key, Kind kind, String byDefault, long min, long ma
         }
     }
 
-    private record Unit(String name, long factor) {}
+    private final String key;
+    private final Kind kind;
+    private final String defaultText;
+    private final Optional<NumberRange> range;
+    private final Function<String, T> parser;
+    private final String description;
 
-    /** Longer names first, so that none hides behind its own end. */
-    private static final List<Unit> SIZES = List.of(
-            new Unit("kib", 1L << 10),
-            new Unit("mib", 1L << 20),
-            new Unit("gib", 1L << 30),
-            new Unit("kb", 1_000),
-            new Unit("mb", 1_000_000),
-            new Unit("gb", 1_000_000_000),
-            new Unit("b", 1),
-            new Unit("", 1));
-
-    private static final List<Unit> TIMES = List.of(
-            new Unit("ms", 1),
-            new Unit("s", 1_000),
-            new Unit("m", 60_000),
-            new Unit("h", 3_600_000),
-            new Unit("d", 86_400_000));
-
-    private static final List<Unit> PIECES = List.of(new Unit("", 1));
-
-    public static Setting text(String key, String byDefault, String meaning) {
-        return new Setting(key, Kind.TEXT, byDefault, 0, 0, meaning);
+    /** @param parser receives stripped text; throws {@link InvalidArgument} or {@link InvalidConfig} to reject it */
+    private Setting(
+            String key,
+            Kind kind,
+            String defaultText,
+            Optional<NumberRange> range,
+            Function<String, T> parser,
+            String description) {
+        this.key = key;
+        this.kind = kind;
+        this.defaultText = defaultText;
+        this.range = range;
+        this.parser = parser;
+        this.description = description;
     }
 
-    static Setting address(String key, String byDefault, String meaning) {
-        return new Setting(key, Kind.ADDRESS, byDefault, 0, 0, meaning);
+    static <T> Setting<T> of(
+            String key, Kind kind, String defaultText, Function<String, T> parser, String description) {
+        return new Setting<>(key, kind, defaultText, Optional.empty(), parser, description);
     }
 
-    static Setting path(String key, String byDefault, String meaning) {
-        return new Setting(key, Kind.PATH, byDefault, 0, 0, meaning);
+    /** A setting without a default. An empty value means "not set". */
+    static <T> Setting<Optional<T>> optional(String key, Kind kind, Function<String, T> parser, String description) {
+        return of(
+                key,
+                kind,
+                "",
+                text -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text)),
+                description);
     }
 
-    public static Setting count(String key, long byDefault, long min, long max, String meaning) {
-        return new Setting(key, Kind.COUNT, Long.toString(byDefault), min, max, meaning);
+    static Setting<Path> path(String key, String defaultText, String description) {
+        return of(key, Kind.PATH, defaultText, Setting::parsePath, description);
     }
 
-    public static Setting bytes(String key, String byDefault, long min, long max, String meaning) {
-        return new Setting(key, Kind.BYTES, byDefault, min, max, meaning);
+    static Setting<Optional<Path>> optionalPath(String key, String description) {
+        return optional(key, Kind.PATH, Setting::parsePath, description);
     }
 
-    public static Setting duration(String key, String byDefault, Duration min, Duration max, String meaning) {
-        return new Setting(key, Kind.DURATION, byDefault, min.toMillis(), max.toMillis(), meaning);
+    static Setting<Boolean> flag(String key, boolean defaultValue, String description) {
+        return of(key, Kind.BOOLEAN, Boolean.toString(defaultValue), oneOf(List.of(true, false)), description);
+    }
+
+    /** A comma-separated list. Blank items are ignored. */
+    static <T> Setting<List<T>> list(
+            String key, String defaultText, int itemsMax, Function<String, T> itemParser, String description) {
+        Function<String, List<T>> parser = text -> {
+            List<String> items = Arrays.stream(text.split(",", -1))
+                    .map(String::strip)
+                    .filter(item -> !item.isEmpty())
+                    .toList();
+            if (items.size() > itemsMax) {
+                throw new InvalidConfig(key, items.size() + " items", "must have at most " + itemsMax + " items");
+            }
+            return items.stream().map(item -> parse(key, item, itemParser)).toList();
+        };
+        return of(key, Kind.LIST, defaultText, parser, description);
+    }
+
+    static Setting<Integer> count(String key, int defaultValue, int min, int max, String description) {
+        return numeric(
+                key,
+                Integer.toString(defaultValue),
+                new NumberRange(Kind.COUNT, min, max),
+                Math::toIntExact,
+                description);
+    }
+
+    static Setting<Integer> bytes(String key, String defaultText, int min, int max, String description) {
+        return numeric(key, defaultText, new NumberRange(Kind.BYTES, min, max), Math::toIntExact, description);
+    }
+
+    /** A memory budget of up to 1 TiB. */
+    static Setting<Long> longBytes(String key, String defaultText, long min, String description) {
+        return numeric(key, defaultText, new NumberRange(Kind.BYTES, min, 1L << 40), bytes -> bytes, description);
+    }
+
+    static Setting<Duration> duration(String key, String defaultText, Duration min, Duration max, String description) {
+        return numeric(
+                key,
+                defaultText,
+                new NumberRange(Kind.DURATION, min.toMillis(), max.toMillis()),
+                Duration::ofMillis,
+                description);
+    }
+
+    private static <T> Setting<T> numeric(
+            String key, String defaultText, NumberRange range, Function<Long, T> convert, String description) {
+        return new Setting<>(
+                key,
+                range.kind(),
+                defaultText,
+                Optional.of(range),
+                text -> convert.apply(range.parse(text)),
+                description);
+    }
+
+    /** Returns a parser for a fixed set of values, each written as its {@code toString()} in any letter case. */
+    static <T> Function<String, T> oneOf(List<T> values) {
+        return text -> values.stream()
+                .filter(value -> value.toString().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(() -> invalidValue("must be one of "
+                        + values.stream().map(Object::toString).collect(Collectors.joining(", "))));
+    }
+
+    /** The exception with which a parser rejects its text; {@link #parse} adds the key and the value. */
+    static InvalidArgument invalidValue(String reason) {
+        return new InvalidArgument("value", reason);
+    }
+
+    private static Path parsePath(String text) {
+        if (text.isEmpty()) {
+            throw invalidValue("must not be empty");
+        }
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException e) {
+            throw invalidValue("is not a valid path: " + e.getReason());
+        }
     }
 
     /**
-     * The number that a text stands for.
+     * Parses a value of this setting.
      *
-     * @throws InvalidConfig where it is none, or out of range
+     * @throws InvalidConfig if the text is malformed or out of range
      */
-    public long number(String text) {
-        String lower = text.strip().toLowerCase(Locale.ROOT);
-        for (Unit unit : units()) {
-            String digits = lower.substring(
-                            0, Math.max(0, lower.length() - unit.name().length()))
-                    .strip();
-            if (lower.endsWith(unit.name())
-                    && !digits.isEmpty()
-                    && digits.length() <= 30
-                    && digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-                BigInteger number = new BigInteger(digits).multiply(BigInteger.valueOf(unit.factor()));
-                if (number.compareTo(BigInteger.valueOf(min)) < 0 || number.compareTo(BigInteger.valueOf(max)) > 0) {
-                    break;
-                }
-                return number.longValueExact();
-            }
+    public T parse(String text) {
+        return parse(key, text.strip(), parser);
+    }
+
+    private static <T> T parse(String key, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (InvalidArgument e) {
+            throw new InvalidConfig(key, text, e.field().equals("value") ? e.reason() : e.field() + " " + e.reason());
         }
-        throw new InvalidConfig(key, text, legal() + " is legal" + hint());
     }
 
-    private List<Unit> units() {
-        return switch (kind) {
-            case BYTES -> SIZES;
-            case DURATION -> TIMES;
-            case COUNT -> PIECES;
-            case TEXT, ADDRESS, PATH -> throw new IllegalStateException(key + " is no number");
-        };
+    /** Returns the exception that rejects a value of this setting. */
+    public InvalidConfig invalid(String value, String reason) {
+        return new InvalidConfig(key, value, reason);
     }
 
-    private String hint() {
-        return switch (kind) {
-            case BYTES -> " (a number of bytes, or with a unit: kB, MB, GB, KiB, MiB, GiB)";
-            case DURATION -> " (a number with a unit: ms, s, m, h, d)";
-            case COUNT, TEXT, ADDRESS, PATH -> "";
-        };
+    public String key() {
+        return key;
     }
 
-    /** The legal range, as people write it. */
-    public String legal() {
-        return switch (kind) {
-            case COUNT, BYTES -> min + ".." + max;
-            case DURATION -> duration(min) + ".." + duration(max);
-            case TEXT, ADDRESS, PATH -> "";
-        };
+    public Kind kind() {
+        return kind;
     }
 
-    private static String duration(long millis) {
-        for (int i = TIMES.size() - 1; i > 0; i--) {
-            Unit unit = TIMES.get(i);
-            if (millis >= unit.factor() && millis % unit.factor() == 0) {
-                return millis / unit.factor() + unit.name();
-            }
-        }
-        return millis + "ms";
+    /** The default as it would be written in a settings file; empty if there is none. */
+    public String defaultText() {
+        return defaultText;
+    }
+
+    /** The allowed values of a numeric setting. */
+    public Optional<NumberRange> range() {
+        return range;
+    }
+
+    /** One or two sentences of Markdown for the settings reference. */
+    public String description() {
+        return description;
+    }
+
+    @Override
+    public String toString() {
+        return key;
     }
 }

@@ -6,81 +6,82 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** How the settings say what queries in SPARQL may cost. */
+/** The {@code sparql.*} settings: limits of the SPARQL endpoint. */
 public final class SparqlSettings {
 
-    private static final Duration DAY = Duration.ofDays(1);
+    public static final Setting<Boolean> ENABLED =
+            Setting.flag("sparql.enabled", true, "Serves SPARQL on the HTTP port.");
 
-    static final List<Setting> SETTINGS = List.of(
-            Setting.text(
-                    "sparql.enabled", "true", "Whether the HTTP port answers queries in SPARQL; `true` or `false`."),
-            Setting.duration(
-                    "sparql.time",
-                    "10s",
-                    Duration.ofMillis(10),
-                    Duration.ofMinutes(10),
-                    "How long one query may take; what takes longer is refused."),
-            Setting.count(
-                    "sparql.queries", 2, 1, 64, "Queries that are answered at once, each by a thread of its own."),
-            Setting.count("sparql.queued-queries", 16, 0, 10_000, "Queries that may wait for them; more are refused."),
-            Setting.bytes("sparql.query-bytes", "64KiB", 256, 1 << 24, "Bytes of the text of one query."),
-            Setting.count("sparql.rows", 100_000, 1, 10_000_000, "Rows, or triples, of one answer; more are refused."),
-            Setting.bytes("sparql.answer-bytes", "16MB", 1_024, 1 << 30, "Bytes of one answer; more are refused."),
-            Setting.count(
-                    "sparql.rows-held",
-                    200_000,
-                    1,
-                    100_000_000,
-                    "Rows that one query may sort, group, join or tell apart in memory."),
-            Setting.duration(
-                    "sparql.copy-age",
-                    "2s",
-                    Duration.ZERO,
-                    DAY,
-                    "How old the copy of the registry may be that queries are answered from. Five times as long as it took"
-                            + " to read, where that is more; 0 reads for every query."),
-            Setting.bytes(
-                    "sparql.copy-bytes",
-                    "256MiB",
-                    65_536,
-                    1L << 40,
-                    "Memory for that copy, about; queries of a larger registry are refused."),
-            Setting.count(
-                    "sparql.ontology-triples",
-                    500_000,
-                    0,
-                    100_000_000,
-                    "Triples of ontologies that are kept to be queried as graphs."),
-            Setting.count(
-                    "sparql.duty-percent",
-                    25,
-                    1,
-                    100,
-                    "The share of time that a thread works on a query; for the rest of it, it leaves the processor to"
-                            + " others."),
-            Setting.count(
-                    "sparql.busy-duty-percent",
-                    3,
-                    1,
-                    100,
-                    "The same, where it is less, for a query that has worked for 50 ms while the node answers 100 lookups"
-                            + " a second or more over Thrift. Until then it gets five times that."));
+    public static final Setting<Duration> TIME =
+            Setting.duration("sparql.time", "10s", Duration.ofMillis(10), Duration.ofMinutes(10), "Query timeout.");
+
+    public static final Setting<Integer> QUERIES =
+            Setting.count("sparql.queries", 2, 1, 64, "Concurrent queries, one thread each.");
+
+    public static final Setting<Integer> QUEUED_QUERIES =
+            Setting.count("sparql.queued-queries", 16, 0, 10_000, "Queries waiting for a thread.");
+
+    public static final Setting<Integer> QUERY_BYTES =
+            Setting.bytes("sparql.query-bytes", "64KiB", 256, 1 << 24, "Size of a query.");
+
+    public static final Setting<Integer> ROWS =
+            Setting.count("sparql.rows", 100_000, 1, 10_000_000, "Rows or triples in a result.");
+
+    public static final Setting<Integer> ANSWER_BYTES =
+            Setting.bytes("sparql.answer-bytes", "16MB", 1_024, 1 << 30, "Size of a result.");
+
+    public static final Setting<Integer> ROWS_HELD = Setting.count(
+            "sparql.rows-held",
+            200_000,
+            1,
+            100_000_000,
+            "Rows a query may buffer to sort, group, join or deduplicate.");
+
+    public static final Setting<Duration> COPY_AGE = Setting.duration(
+            "sparql.copy-age",
+            "2s",
+            Duration.ZERO,
+            Duration.ofDays(1),
+            "Lifetime of the registry snapshot, at least five times its build time. 0 rebuilds it for every"
+                    + " query.");
+
+    public static final Setting<Long> COPY_BYTES = Setting.longBytes(
+            "sparql.copy-bytes",
+            "256MiB",
+            65_536,
+            "Approximate memory for the snapshot. Queries fail on a larger registry.");
+
+    public static final Setting<Integer> ONTOLOGY_TRIPLES = Setting.count(
+            "sparql.ontology-triples", 500_000, 0, 100_000_000, "Ontology triples kept as queryable graphs.");
+
+    static final List<Setting<?>> ALL = List.of(
+            ENABLED,
+            TIME,
+            QUERIES,
+            QUEUED_QUERIES,
+            QUERY_BYTES,
+            ROWS,
+            ANSWER_BYTES,
+            ROWS_HELD,
+            COPY_AGE,
+            COPY_BYTES,
+            ONTOLOGY_TRIPLES);
 
     private SparqlSettings() {}
 
-    /** Absent where none are answered. */
-    public static Optional<SparqlTerms> of(Settings settings) {
-        SparqlTerms terms = new SparqlTerms(
-                settings.duration("sparql.time"),
-                settings.count("sparql.queries"),
-                settings.count("sparql.queued-queries"),
-                settings.count("sparql.query-bytes"),
-                settings.count("sparql.rows"),
-                settings.count("sparql.answer-bytes"),
-                settings.count("sparql.rows-held"),
-                settings.duration("sparql.copy-age"),
-                settings.number("sparql.copy-bytes"),
-                settings.count("sparql.ontology-triples"));
-        return settings.isTrue("sparql.enabled") ? Optional.of(terms) : Optional.empty();
+    /** Returns empty if SPARQL is disabled. */
+    public static Optional<SparqlTerms> read(Settings settings) {
+        SparqlTerms config = new SparqlTerms(
+                settings.get(TIME),
+                settings.get(QUERIES),
+                settings.get(QUEUED_QUERIES),
+                settings.get(QUERY_BYTES),
+                settings.get(ROWS),
+                settings.get(ANSWER_BYTES),
+                settings.get(ROWS_HELD),
+                settings.get(COPY_AGE),
+                settings.get(COPY_BYTES),
+                settings.get(ONTOLOGY_TRIPLES));
+        return settings.get(ENABLED) ? Optional.of(config) : Optional.empty();
     }
 }

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Declares and parses the settings of a node. */
+/**
+ * The settings of a node. Each is one typed {@link io.tagbahn.server.node.config.Setting} constant, read through
+ * {@link io.tagbahn.server.node.config.Settings#get}.
+ *
+ * <p>To add one, declare it in the class of its section, add it to that class's {@code ALL}, and update
+ * docs/configuration.md, which a test compares with these constants.
+ */
 @NullMarked
 package io.tagbahn.server.node.config;
 

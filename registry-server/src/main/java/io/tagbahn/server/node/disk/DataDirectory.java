@@ -2,7 +2,7 @@
 package io.tagbahn.server.node.disk;
 
 import io.tagbahn.server.node.InvalidConfig;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.NodeSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -84,17 +84,15 @@ public final class DataDirectory implements AutoCloseable {
         try {
             if (Files.exists(file)) {
                 String known = Files.readString(file, StandardCharsets.UTF_8).strip();
-                if (!NodeConfig.isNodeId(known)) {
+                if (!NodeSettings.isNodeId(known)) {
                     throw new UncheckedIOException(
                             "data directory " + path.toAbsolutePath() + ": " + NODE_ID
                                     + " is damaged: it holds no node id. Restore it, or remove it to start as a new node",
                             new IOException(file.toString()));
                 }
                 if (wanted.isPresent() && !wanted.get().equals(known)) {
-                    throw new InvalidConfig(
-                            "node.id",
-                            wanted.get(),
-                            "data directory " + path.toAbsolutePath() + " belongs to node " + known);
+                    throw NodeSettings.ID.invalid(
+                            wanted.get(), "data directory " + path.toAbsolutePath() + " belongs to node " + known);
                 }
                 return known;
             }

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.config;
+
+import io.tagbahn.model.InvalidArgument;
+import java.math.BigInteger;
+import java.util.List;
+
+/**
+ * The allowed values of a numeric setting, and the parser for numbers with units.
+ *
+ * @param min inclusive; in bytes for a size and in milliseconds for a duration
+ * @param max inclusive, in the same unit
+ */
+public record NumberRange(Setting.Kind kind, long min, long max) {
+
+    private record Unit(String suffix, long factor) {}
+
+    private static final int DIGITS_MAX = 30;
+    private static final Unit NONE = new Unit("", 1);
+
+    // A number is printed in the first unit that divides it.
+    private static final List<Unit> SIZES = List.of(
+            new Unit("GiB", 1L << 30),
+            new Unit("MiB", 1L << 20),
+            new Unit("KiB", 1L << 10),
+            NONE,
+            new Unit("GB", 1_000_000_000),
+            new Unit("MB", 1_000_000),
+            new Unit("kB", 1_000),
+            new Unit("B", 1));
+
+    private static final List<Unit> DURATIONS = List.of(
+            new Unit("d", 86_400_000),
+            new Unit("h", 3_600_000),
+            new Unit("m", 60_000),
+            new Unit("s", 1_000),
+            new Unit("ms", 1));
+
+    /** @throws InvalidArgument if the text is not a number with a known unit, or is out of range */
+    public long parse(String text) {
+        int end = 0;
+        while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
+            end++;
+        }
+        String suffix = text.substring(end).strip();
+        for (Unit unit : units()) {
+            if (end > 0 && end <= DIGITS_MAX && unit.suffix().equalsIgnoreCase(suffix)) {
+                BigInteger number = new BigInteger(text.substring(0, end)).multiply(BigInteger.valueOf(unit.factor()));
+                if (number.compareTo(BigInteger.valueOf(min)) >= 0 && number.compareTo(BigInteger.valueOf(max)) <= 0) {
+                    return number.longValueExact();
+                }
+            }
+        }
+        throw Setting.invalidValue("must be " + this + unitHint());
+    }
+
+    private List<Unit> units() {
+        return switch (kind) {
+            case BYTES -> SIZES;
+            case DURATION -> DURATIONS;
+            default -> List.of(NONE);
+        };
+    }
+
+    private String unitHint() {
+        return switch (kind) {
+            case BYTES -> " (whole bytes, or with a unit: kB, MB, GB, KiB, MiB, GiB)";
+            case DURATION -> " (a whole number with a unit: ms, s, m, h, d)";
+            default -> "";
+        };
+    }
+
+    /** Formats a number as it would be written in a settings file. */
+    String format(long number) {
+        List<Unit> units = units();
+        Unit unit = units.stream()
+                .filter(each -> number >= each.factor() && number % each.factor() == 0)
+                .findFirst()
+                .orElse(units.get(units.size() - 1));
+        return number / unit.factor() + unit.suffix();
+    }
+
+    @Override
+    public String toString() {
+        return "between " + format(min) + " and " + format(max);
+    }
+}
