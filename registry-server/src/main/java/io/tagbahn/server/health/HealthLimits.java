@@ -20,10 +20,6 @@ public record HealthLimits(int instancesMax, int perSecondMax, int inFlightMax) 
         return new HealthLimits(instancesMax, perSecondMax, most);
     }
 
-    public static HealthLimits defaults() {
-        return new HealthLimits(10_000, 2_000, 500);
-    }
-
     private static void atLeastOne(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " " + value + " < 1");

@@ -22,8 +22,4 @@ public record OntologyTerms(OntologyLimits document, int documentsMax, long byte
             throw new IllegalArgumentException("bytesMax " + bytesMax + " < 1");
         }
     }
-
-    public static OntologyTerms defaults() {
-        return new OntologyTerms(OntologyLimits.DEFAULT, 1_000, 256L << 20, OntologyScope.EVERYTHING);
-    }
 }

@@ -21,10 +21,6 @@ public record ServiceLimits(int tagsPerQueryMax, int leasesPerHeartbeatMax, int 
         atLeast(ANSWER_BYTES_LEAST, "answerBytesMax", answerBytesMax);
     }
 
-    public static ServiceLimits defaults() {
-        return new ServiceLimits(10_000, 10_000, 100_000, 16_000_000);
-    }
-
     private static void atLeast(int least, String name, int value) {
         if (value < least) {
             throw new IllegalArgumentException(name + " " + value + " < " + least);

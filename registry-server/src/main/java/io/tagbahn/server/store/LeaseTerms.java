@@ -30,15 +30,6 @@ public record LeaseTerms(
         }
     }
 
-    public static LeaseTerms defaults() {
-        return new LeaseTerms(
-                Duration.ofSeconds(30),
-                Duration.ofSeconds(1),
-                Duration.ofHours(24),
-                Duration.ofMinutes(10),
-                Duration.ofDays(7));
-    }
-
     int clampedMillis(Optional<Duration> asked) {
         Duration lease = asked.orElse(leaseDefault);
         if (lease.compareTo(leaseMin) < 0) {

@@ -28,10 +28,6 @@ public record StoreLimits(
         atLeastOne("operatorStatusesMax", operatorStatusesMax);
     }
 
-    public static StoreLimits defaults() {
-        return new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000);
-    }
-
     private static void atLeastOne(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " " + value + " < 1");

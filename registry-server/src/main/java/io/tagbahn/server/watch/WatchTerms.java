@@ -20,10 +20,6 @@ public record WatchTerms(int targetsMax, long bytesMax, int readersMax, int chan
         atLeastOne("changeBytesMax", changeBytesMax);
     }
 
-    public static WatchTerms defaults() {
-        return new WatchTerms(20_000, 64 << 20, 50_000, 100_000, 16 << 20);
-    }
-
     private static void atLeastOne(String name, long value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " " + value + " < 1");

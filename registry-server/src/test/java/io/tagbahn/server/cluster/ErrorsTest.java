@@ -9,8 +9,8 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
-import io.tagbahn.server.ontology.OntologyTerms;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ErrorsTest {
 
     private final InferenceEngine meaning = new InferenceEngine(
-            OntologyTerms.defaults(),
+            NodeConfig.defaults().ontologies(),
             OntologyFiles.inMemory(),
             Runnable::run,
             Runnable::run,

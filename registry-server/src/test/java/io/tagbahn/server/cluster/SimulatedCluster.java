@@ -19,12 +19,11 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.edge.peer.WirePeer;
 import io.tagbahn.server.gossip.Roster;
-import io.tagbahn.server.health.HealthLimits;
 import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
-import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResponse;
@@ -112,7 +111,7 @@ public final class SimulatedCluster {
     Duration repairInterval = Duration.ofSeconds(5);
 
     /** Of nodes that are started from now on. */
-    public StoreLimits limits = StoreLimits.defaults();
+    public StoreLimits limits = NodeConfig.defaults().limits().store();
 
     /** Has nodes that are started from now on check instances, each by its id; null for none. */
     @Nullable
@@ -126,7 +125,7 @@ public final class SimulatedCluster {
     private final VirtualTime time;
 
     public SimulatedCluster(long seed, int replicas) {
-        this(seed, replicas, LeaseTerms.defaults());
+        this(seed, replicas, NodeConfig.defaults().lease());
     }
 
     SimulatedCluster(long seed, int replicas, LeaseTerms leases) {
@@ -177,7 +176,7 @@ public final class SimulatedCluster {
                     List.of(),
                     words -> CompletableFuture.completedFuture(null));
             InferenceEngine meaning = new InferenceEngine(
-                    OntologyTerms.defaults(),
+                    NodeConfig.defaults().ontologies(),
                     OntologyFiles.inMemory(),
                     Runnable::run,
                     Runnable::run,
@@ -216,7 +215,7 @@ public final class SimulatedCluster {
             BiFunction<String, Instance, CompletionStage<ProbeResult>> checks = prober;
             if (checks != null) {
                 // What is found comes to a process that runs.
-                cluster.check(HealthLimits.defaults(), instance -> {
+                cluster.check(NodeConfig.defaults().health().terms(), instance -> {
                     CompletableFuture<ProbeResult> found = new CompletableFuture<>();
                     checks.apply(id, instance).thenAccept(finding -> process.run(() -> found.complete(finding)));
                     return found;

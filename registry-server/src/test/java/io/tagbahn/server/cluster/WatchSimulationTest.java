@@ -19,6 +19,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
@@ -46,7 +47,7 @@ class WatchSimulationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static WatchHub hub(SimulatedCluster cluster, SimulatedNode at) {
-        return hub(cluster, at, WatchTerms.defaults());
+        return hub(cluster, at, NodeConfig.defaults().watches());
     }
 
     private static WatchHub hub(SimulatedCluster cluster, SimulatedNode at, WatchTerms terms) {

@@ -8,6 +8,7 @@ import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.HealthVerdict;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class HealthChecksTest {
     private static final ProbeResult FAILED = ProbeResult.failed("no");
     private static final List<CheckResponse.Outcome> NOBODY = List.of();
 
-    private HealthChecks checks = checks(HealthLimits.defaults());
+    private HealthChecks checks = checks(NodeConfig.defaults().health().terms());
     private final List<HealthChecks.Subject> added = new ArrayList<>();
     private long now;
     private int port = 1_000;

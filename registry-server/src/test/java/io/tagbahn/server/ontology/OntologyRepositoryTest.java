@@ -4,6 +4,7 @@ package io.tagbahn.server.ontology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +25,7 @@ class OntologyRepositoryTest {
 
     private static OntologyRepository shelf(List<OntologyHead> kept, boolean listed) {
         return new OntologyRepository(
-                OntologyTerms.defaults(),
+                NodeConfig.defaults().ontologies(),
                 new OntologyFiles() {
                     @Override
                     public List<OntologyHead> load() throws IOException {

@@ -14,16 +14,15 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
-import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
-import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -41,7 +40,8 @@ class DigestsTest {
 
     private static final List<String> NODES = List.of("self", "b", "c", "d");
 
-    private final RegistrationStore store = new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
+    private final RegistrationStore store = new RegistrationStore(
+            NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
     private int entriesRead;
     private final ExpectedCopies shares = new ExpectedCopies(new Owners() {
         @Override

@@ -12,8 +12,8 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
-import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.ring.RingMember;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,7 +27,7 @@ final class LoneCluster {
 
     static InferenceEngine meaning(LongSupplier ticker) {
         return new InferenceEngine(
-                OntologyTerms.defaults(),
+                NodeConfig.defaults().ontologies(),
                 OntologyFiles.inMemory(),
                 1,
                 1_000_000,

@@ -12,8 +12,7 @@ import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
-import io.tagbahn.server.store.LeaseTerms;
-import io.tagbahn.server.store.StoreLimits;
+import io.tagbahn.server.node.NodeConfig;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,8 +38,8 @@ class OntologyServiceTest {
     private final AtomicLong nanos = new AtomicLong(1);
     private final InstantSource clock = () -> Instant.ofEpochMilli(1_700_000_000_000L + nanos.get() / 1_000_000);
     private final LocalStore replica = new LocalStore(
-            StoreLimits.defaults(),
-            LeaseTerms.defaults(),
+            NodeConfig.defaults().limits().store(),
+            NodeConfig.defaults().lease(),
             100,
             nanos::get,
             clock,

@@ -23,9 +23,8 @@ import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
-import io.tagbahn.server.store.LeaseTerms;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.store.OperatorStatus;
-import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -50,8 +49,8 @@ class RegistryServiceTest {
     private CompletableFuture<Void> kept = CompletableFuture.completedFuture(null);
     private final List<OperatorStatus> keptWords = new ArrayList<>();
     private final LocalStore replica = new LocalStore(
-            StoreLimits.defaults(),
-            LeaseTerms.defaults(),
+            NodeConfig.defaults().limits().store(),
+            NodeConfig.defaults().lease(),
             100,
             System::nanoTime,
             InstantSource.system(),

@@ -16,6 +16,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +66,8 @@ class RegistrationStoreSimulationTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void everyAnswerIsTheModels(long seed) {
         random = new SplittableRandom(seed);
-        RegistrationStore store = new RegistrationStore(StoreLimits.defaults(), TERMS);
+        RegistrationStore store =
+                new RegistrationStore(NodeConfig.defaults().limits().store(), TERMS);
         StoreModel model = new StoreModel(TERMS);
         for (int step = 0; step < STEPS; step++) {
             long advance = random.nextLong(3_000_000);

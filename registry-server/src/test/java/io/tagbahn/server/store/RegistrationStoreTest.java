@@ -18,6 +18,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ class RegistrationStoreTest {
     private static final long CLOCK_MILLIS = 1_700_000_000_000L;
     private static final StoreLimits SMALL = new StoreLimits(3, 6, 2, 20, 2, 2);
 
-    private final RegistrationStore store = new RegistrationStore(SMALL, LeaseTerms.defaults());
+    private final RegistrationStore store =
+            new RegistrationStore(SMALL, NodeConfig.defaults().lease());
 
     private static Now at(Duration time) {
         return new Now(time.toNanos(), CLOCK_MILLIS + time.toMillis());
@@ -347,7 +349,8 @@ class RegistrationStoreTest {
 
     @Test
     void manyLeasesThatEndAtOnceAreTakenOutInBatches() {
-        RegistrationStore large = new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
+        RegistrationStore large = new RegistrationStore(
+                NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
         int count = RegistrationStore.EXPIRED_PER_TICK_MAX + 1;
         for (int i = 0; i < count; i++) {
             large.register(request("i" + i, "s"), START);

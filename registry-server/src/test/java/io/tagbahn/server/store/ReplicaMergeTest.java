@@ -14,6 +14,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -44,7 +45,8 @@ class ReplicaMergeTest {
     private final RegistrationStore store = store();
 
     private static RegistrationStore store() {
-        return new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
+        return new RegistrationStore(
+                NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
     }
 
     private static Instance instance(int port) {
@@ -339,8 +341,8 @@ class ReplicaMergeTest {
 
     @Test
     void copiesForWhichThereIsNoRoomAreRefusedAndChangeNothing() {
-        RegistrationStore small =
-                new RegistrationStore(new StoreLimits(10, 3, 10, 1_000, 10, 10), LeaseTerms.defaults());
+        RegistrationStore small = new RegistrationStore(
+                new StoreLimits(10, 3, 10, 1_000, 10, 10), NodeConfig.defaults().lease());
         assertThat(small.apply(record(1, 5, "a", "b"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.TAKEN);
 
         assertThat(small.apply(record(1, 6, "a", "c", "d"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.REFUSED);

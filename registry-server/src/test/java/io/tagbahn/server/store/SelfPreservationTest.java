@@ -10,6 +10,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,9 @@ class SelfPreservationTest {
     private static final int COUNT = 100;
 
     private final RegistrationStore store = new RegistrationStore(
-            StoreLimits.defaults(), LeaseTerms.defaults(), SelfPreservationConfig.of(LeaseTerms.defaults()));
+            NodeConfig.defaults().limits().store(),
+            NodeConfig.defaults().lease(),
+            SelfPreservationConfig.of(NodeConfig.defaults().lease()));
 
     private static Now at(long seconds) {
         return new Now(Duration.ofSeconds(seconds).toNanos(), 1_700_000_000_000L + 1_000 * seconds);

@@ -12,6 +12,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,7 +36,8 @@ class StoreReadersTest {
     private static final int ROUNDS = 40;
     private static final int PAGE = 97;
 
-    private final RegistrationStore store = new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
+    private final RegistrationStore store = new RegistrationStore(
+            NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
     private final Now now = new Now(0, 1_700_000_000_000L);
 
     private void register(String id, int port, List<String> tags) {

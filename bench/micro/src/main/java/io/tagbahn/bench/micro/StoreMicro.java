@@ -8,12 +8,11 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
-import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,8 @@ public class StoreMicro {
     private static final long CLOCK_MILLIS = 1_700_000_000_000L;
     private static final Now NOW = new Now(0, CLOCK_MILLIS);
 
-    private final RegistrationStore store = new RegistrationStore(StoreLimits.defaults(), LeaseTerms.defaults());
+    private final RegistrationStore store = new RegistrationStore(
+            NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
     private final List<RegisterCommand> commands =
             IntStream.range(0, INSTANCES).mapToObj(StoreMicro::command).toList();
     private final List<String> asked =

@@ -42,20 +42,6 @@ public record SparqlTerms(
         atLeast(0, "ontologyTriples", ontologyTriples);
     }
 
-    public static SparqlTerms defaults() {
-        return new SparqlTerms(
-                Duration.ofSeconds(10),
-                2,
-                16,
-                64 * 1024,
-                100_000,
-                16_000_000,
-                200_000,
-                Duration.ofSeconds(2),
-                256L * 1024 * 1024,
-                500_000);
-    }
-
     private static void atLeast(long least, String name, long value) {
         if (value < least) {
             throw new IllegalArgumentException(name + " " + value + " < " + least);

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.sparql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.server.node.NodeConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,8 +19,10 @@ class PatternsTest {
 
     /** With time for a hundred looks at the clock. */
     private static Patterns patterns() {
-        return new Patterns(
-                new Budget(SparqlTerms.defaults(), new AtomicLong()::incrementAndGet, Duration.ofNanos(100)));
+        return new Patterns(new Budget(
+                NodeConfig.defaults().sparql().orElseThrow(),
+                new AtomicLong()::incrementAndGet,
+                Duration.ofNanos(100)));
     }
 
     @Test
