@@ -4,25 +4,25 @@ package io.tagbahn.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Options that every command takes. */
+/** Options that every command accepts. */
 @Command(versionProvider = Tagbahn.Version.class)
-@SuppressWarnings("UnusedVariable") // read by their names, for all commands in one place
+@SuppressWarnings("UnusedVariable") // picocli reads the fields by reflection
 final class CommonOptions {
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this and exit.")
+            description = "Show this help and exit.")
     private boolean help;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
-            description = "Show the version and exit.")
+            description = "Print the version and exit.")
     private boolean version;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "Log more, on standard error; twice for still more.")
+            description = "Log more to standard error. Repeat for debug logs.")
     private boolean[] verbose = {};
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 /** {@code tagbahn completion}. */
 @Command(
         name = "completion",
-        description = "Prints a script that completes commands and options in bash and zsh.",
+        description = "Print a completion script for bash and zsh.",
         footer = {"", "Example:", "  source <(tagbahn completion)"})
 final class CompletionCommand implements Callable<Integer> {
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.TypeConversionException;
 
-/** How values of options are read. */
+/** Parsers for option values. */
 final class Converters {
 
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
@@ -26,7 +26,7 @@ final class Converters {
             "h",
             Duration.ofHours(1));
 
-    /** No option takes a longer time: more is refused before it could overflow anything. */
+    /** Longer durations are rejected, so that no option can overflow. */
     private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
     private Converters() {}
@@ -39,27 +39,30 @@ final class Converters {
         }
     }
 
-    /** A constant as it is typed: by its name or by what it is shown as, whatever the case. */
+    /** Parses an enum constant by its name or its {@code toString()}, ignoring case. */
     static <E extends Enum<E>> E constant(Class<E> type, String text) {
         for (E constant : type.getEnumConstants()) {
             if (constant.name().equalsIgnoreCase(text) || constant.toString().equalsIgnoreCase(text)) {
                 return constant;
             }
         }
-        throw new TypeConversionException("'" + text + "' is none of "
-                + Arrays.stream(type.getEnumConstants()).map(Enum::toString).collect(Collectors.joining(", ")));
+        throw new TypeConversionException("must be one of "
+                + Arrays.stream(type.getEnumConstants()).map(Enum::toString).collect(Collectors.joining(", "))
+                + ", got '" + text + "'");
     }
 
-    /** {@code 500ms}, {@code 1s}, {@code 1.5m}, {@code 2h}. */
+    /** Parses a duration such as {@code 500ms}, {@code 1s}, {@code 1.5m} or {@code 2h}. */
     static Duration duration(String text) {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is no duration: write 500ms, 1s, 2m or 1h");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a duration; use a form such as 500ms, 1s, 2m or 1h");
         }
         Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
         BigDecimal nanos = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toNanos()));
         if (nanos.compareTo(BigDecimal.valueOf(DURATION_MAX.toSeconds()).movePointRight(9)) > 0) {
-            throw new TypeConversionException("'" + text + "' is too long");
+            throw new TypeConversionException(
+                    "'" + text + "' is too long; the limit is " + DURATION_MAX.toHours() + "h");
         }
         return Duration.ofNanos(nanos.longValue());
     }

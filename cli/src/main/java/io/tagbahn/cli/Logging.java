@@ -14,25 +14,25 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Logs of this process: one line each, on standard error. */
+/** Configures the process's log: one line per record on standard error. */
 final class Logging {
 
-    // Held so that the level set on it is not collected with it.
+    // A strong reference: the JDK holds loggers weakly and would lose the level.
     private static final Logger ROOT = Logger.getLogger("");
 
     private Logging() {}
 
-    /** How a line of the log looks. */
+    /** The format of a log line. */
     enum Form {
         TEXT,
         JSON;
 
-        /** @throws UsageError where a text names none */
+        /** @throws UsageError if the text names no format */
         static Form of(String text) {
             return switch (text) {
                 case "text" -> TEXT;
                 case "json" -> JSON;
-                default -> throw new UsageError("TAGBAHN_LOG_FORMAT '" + text + "': text and json are legal");
+                default -> throw new UsageError("TAGBAHN_LOG_FORMAT must be one of text, json, got '" + text + "'");
             };
         }
     }
@@ -100,7 +100,10 @@ final class Logging {
         }
     }
 
-    /** One JSON object a line: {@code time}, {@code level}, {@code logger}, {@code thread}, {@code message}, {@code error}. */
+    /**
+     * One JSON object per line: {@code time}, {@code level}, {@code logger}, {@code thread}, {@code message},
+     * {@code error}.
+     */
     static final class JsonFormatter extends Formatter {
 
         @Override
@@ -120,7 +123,7 @@ final class Logging {
         }
     }
 
-    /** The names that slf4j gives the levels: those are in the code. */
+    /** Returns the SLF4J name of a level, since the code logs through SLF4J. */
     private static String name(Level level) {
         if (level.intValue() >= Level.SEVERE.intValue()) {
             return "ERROR";

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.LogManager;
 
-/** The process around a command: its streams, its signals and its exit code. */
+/** The entry point. Connects a command to the process's streams, signals and exit code. */
 public final class Main {
 
     /**
-     * How long a command may take to end in order after SIGTERM; serve (which hands over first) and register have bounds
-     * of their own below it, and cluster waits for one node after the other.
+     * Upper bound on a graceful shutdown after SIGTERM. {@code serve} and {@code register} have shorter limits of their
+     * own; {@code cluster} stops its nodes one at a time.
      */
     private static final long STOP_SECONDS_MAX = 300;
 
@@ -37,20 +37,20 @@ public final class Main {
         exitCode.set(
                 new Tagbahn(new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop)).run(args));
         ended.countDown();
-        // Once a signal has come, this waits for the hook above, which ends the process with the command's exit code.
+        // After a signal this blocks, and the shutdown hook halts with the command's exit code.
         System.exit(exitCode.get());
     }
 
-    /** Logging that goes on while the process ends; the JDK's own stops with the first shutdown hook. */
+    /** Keeps logging alive during shutdown. The JDK's manager closes all handlers in its own shutdown hook. */
     public static final class LastingLogs extends LogManager {
 
         @Override
         public void reset() {
-            // Nothing: this is what the JDK calls at the end.
+            // The JDK calls this at shutdown.
         }
     }
 
-    /** Runs when a signal has come, or when the command has ended by itself. */
+    /** The shutdown hook. Runs after a signal, and also after a normal exit. */
     private static void stopInOrder(StopSignal stop, CountDownLatch ended, AtomicInteger exitCode) {
         if (ended.getCount() == 0 || !stop.isHeeded()) {
             return;
@@ -58,7 +58,7 @@ public final class Main {
         stop.raise();
         try {
             if (ended.await(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                // The JVM would tell 143, as if the command had not ended in order.
+                // Otherwise the JVM would exit with 143 even after a clean shutdown.
                 Runtime.getRuntime().halt(exitCode.get());
             }
         } catch (InterruptedException e) {

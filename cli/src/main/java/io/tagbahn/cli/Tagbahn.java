@@ -47,15 +47,18 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code tagbahn} command with all its subcommands, one run of it. */
+/** One invocation of {@code tagbahn}: parses the arguments, runs a subcommand and reports errors. */
 final class Tagbahn {
 
-    /** No argument can hold this: without a delimiter among them, {@code --id=--} is an id like others. */
+    /**
+     * An end-of-options delimiter that no argument can contain. Used when {@code --} is absent, so that {@code --id=--}
+     * is an ordinary id.
+     */
     private static final String NO_DELIMITER = "\0";
 
     private final Environment environment;
 
-    /** Whether that was told already. */
+    /** True once a failure of standard output has been reported. */
     private boolean outputFailed;
 
     Tagbahn(Environment environment) {
@@ -82,21 +85,21 @@ final class Tagbahn {
         return exitCode;
     }
 
-    /** Java puts this character where bytes are no UTF-8; what was meant is lost, and must not be registered. */
+    /** The JVM replaces invalid UTF-8 with U+FFFD. Such an argument is corrupt and must not be registered. */
     private static void checkEncoding(String... args) {
         for (String arg : args) {
             if (arg.indexOf('\uFFFD') >= 0) {
-                throw new UsageError("the argument '" + arg + "' is not valid UTF-8 (or the locale is not UTF-8)");
+                throw new UsageError("argument '" + arg + "' is not valid UTF-8 (or the locale is not UTF-8)");
             }
         }
     }
 
-    /** The grammar of all commands. */
+    /** Builds the parser for all commands. */
     CommandLine commandLine() {
         return assembled(commands().values());
     }
 
-    /** The grammar of one command where its name comes first, which is read in a fraction of the time; else of all. */
+    /** Builds the parser for only the named command if possible, which shortens startup. */
     private CommandLine commandLineFor(String... args) {
         Supplier<Object> first = args.length == 0 ? null : commands().get(args[0]);
         return first == null ? commandLine() : assembled(List.of(first));
@@ -229,16 +232,16 @@ final class Tagbahn {
         return last;
     }
 
-    /** What {@code tagbahn} without a command takes. */
+    /** The top-level command. */
     @Command(
             name = "tagbahn",
-            description = "Finds hosts by what they mean.",
+            description = "Register services and find them by name, tag or concept.",
             synopsisSubcommandLabel = "COMMAND",
             footer = {
                 "",
-                "Exit codes: 0 done, 1 nothing found, 2 wrong usage or refused input,",
-                "3 registry not reachable or not ready.",
-                "'tagbahn COMMAND --help' tells about a command; 'tagbahn demo' shows what it is about."
+                "Exit codes: 0 success, 1 nothing found, 2 invalid usage or rejected input,",
+                "3 registry unreachable or not ready.",
+                "Run 'tagbahn COMMAND --help' for a command's options, or 'tagbahn demo' for an example."
             })
     private static final class Root {}
 

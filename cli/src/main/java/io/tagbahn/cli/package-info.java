@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The {@code tagbahn} command: what people and scripts type, and what they read. */
+/**
+ * The entry point of the {@code tagbahn} command. Dependencies point from here to {@code bench}, then {@code command},
+ * then {@code terms} and {@code console}.
+ */
 @NullMarked
 package io.tagbahn.cli;
 

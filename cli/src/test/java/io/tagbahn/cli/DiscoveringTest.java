@@ -223,7 +223,7 @@ final class DiscoveringTest {
                 "--concept=* | --concept",
                 "--statement=*_*_* | --statement",
                 "--concept=nope | --concept",
-                "--tag=<urn:a | '<' without '>'",
+                "--tag=<urn:a | has no closing '>'",
                 "--concept=urn:x --ontology=/nowhere.ttl | no such file",
                 "--concept=urn:x --ontology=/etc/hostname.docx | .jsonld",
                 "--json | no query"

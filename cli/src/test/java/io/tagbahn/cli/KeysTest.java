@@ -37,7 +37,7 @@ final class KeysTest {
         assertThat(made.out()).isEqualTo(keys.resolve("nodes").resolve("a") + "\n");
         Outcome again = keys("init");
         assertThat(again.exitCode()).isEqualTo(2);
-        assertThat(again.err()).contains("holds keys").contains("keys rotate");
+        assertThat(again.err()).contains("already contains keys").contains("keys rotate");
         for (String step : new String[] {"step 1 of 3", "step 2 of 3", "step 3 of 3", "step 1 of 3"}) {
             Outcome rotated = keys("rotate");
             assertThat(rotated.exitCode()).as(rotated.err()).isZero();
@@ -62,7 +62,7 @@ final class KeysTest {
     void keysThatAreNotThereAreNotChanged() {
         Outcome rotated = keys("rotate");
         assertThat(rotated.exitCode()).isEqualTo(2);
-        assertThat(rotated.err()).contains("holds no keys").contains("keys init");
+        assertThat(rotated.err()).contains("contains no keys").contains("keys init");
         assertThat(keys("add", "--node", "a").exitCode()).isEqualTo(2);
     }
 

@@ -45,6 +45,6 @@ class LoggingTest {
         assertThat(Logging.Form.of("json")).isEqualTo(Logging.Form.JSON);
         assertThatThrownBy(() -> Logging.Form.of("xml"))
                 .isInstanceOf(UsageError.class)
-                .hasMessageContaining("text and json");
+                .hasMessageContaining("must be one of text, json");
     }
 }

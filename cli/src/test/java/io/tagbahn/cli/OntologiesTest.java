@@ -162,7 +162,7 @@ class OntologiesTest {
         assertThat(receipt.getAsJsonObject("effect").get("tagsGaining").getAsInt())
                 .isEqualTo(5);
         assertThat(run("ontology", "put", obras.toString(), "--dry-run").out())
-                .contains("not put", "5 registered tags would answer for more");
+                .contains("dry run", "5 registered tags would match more queries");
         assertThat(run("ontology", "list").exitCode()).isEqualTo(1);
     }
 

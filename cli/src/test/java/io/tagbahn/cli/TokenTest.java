@@ -177,7 +177,7 @@ class TokenTest {
             assertThat(at(node, operator, "token").err()).contains("which?");
             assertThat(at(node, operator, "names", "--token", "x", "--token-file", "y")
                             .err())
-                    .contains("exclude each other");
+                    .contains("cannot be used together");
             assertThat(with(node, "tgb_nonsense", "names").err()).contains("tgb_ID_SECRET");
         }
     }

@@ -107,7 +107,7 @@ class WatchingTest {
     @CsvSource(
             value = {
                 "watch | nothing to watch",
-                "watch --tag=<urn:a | '<' without '>'",
+                "watch --tag=<urn:a | has no closing '>'",
                 "watch --concept=nope | --concept",
                 "watch --tag=a --changes=0 | --changes"
             },

@@ -25,10 +25,12 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench affinity}. */
 @Command(
         name = "affinity",
-        description =
-                "Sends requests through a pipeline of five stages in two zones with a delay between them: each stage"
-                        + " calls any instance of the next, or a near one. And the same where the near instance of one stage bears"
-                        + " less than the load.",
+        description = {
+            "Measure zone-aware routing.",
+            "",
+            "Sends requests through a five-stage pipeline in two zones, and compares calling any "
+                    + "instance with calling a nearby one, also when a nearby instance is overloaded."
+        },
         footer = {
             "",
             "Examples:",
@@ -43,22 +45,26 @@ final class BenchAffinityCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             split = ",",
-            description = "Requests a second, with commas between. Default: 25,50.")
+            description = "Send this many requests per second (comma-separated). Default: 25,50.")
     private List<Double> rates = List.of(25.0, 50.0);
 
     @Option(
             names = "--overload-rate",
             paramLabel = "N",
-            description = "Requests a second where one near instance bears some 38. Default: 60.")
+            description = "Use this rate in the overload case, in which one nearby instance "
+                    + "handles about 38 requests per second. Default: 60.")
     private double overloadRate = 60;
 
-    @Option(names = "--delay", paramLabel = "DURATION", description = "Between the zones, one way. Default: 5ms.")
+    @Option(
+            names = "--delay",
+            paramLabel = "DURATION",
+            description = "Add this one-way delay between zones. Default: 5ms.")
     private Duration delay = Duration.ofMillis(5);
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of each load. Default: 30s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 30s.")
     private @Nullable Duration length;
 
-    @Option(names = "--quick", description = "Shorter: under a minute.")
+    @Option(names = "--quick", description = "Finish in under a minute.")
     private boolean quick;
 
     @Mixin
@@ -97,7 +103,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
 
     private static void within(String option, double value, double min, double max) {
         if (!(value >= min && value <= max)) {
-            throw new UsageError(option + " " + value + " is not within " + min + ".." + max);
+            throw new UsageError(option + " must be between " + min + " and " + max + ", got " + value);
         }
     }
 

@@ -25,9 +25,12 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench chain}. */
 @Command(
         name = "chain",
-        description =
-                "Makes the last of four processes slow that call each other in a chain, with the contract between them"
-                        + " and without: how the first one goes on answering.",
+        description = {
+            "Measure how a slow service affects its callers.",
+            "",
+            "Slows down the last of four processes in a call chain, and measures "
+                    + "the first with and without the overload protocol."
+        },
         footer = {"", "Examples:", "  tagbahn bench chain --quick", "  tagbahn bench chain --slow 1m --out results"})
 final class BenchChainCommand implements Callable<Integer> {
 
@@ -36,25 +39,29 @@ final class BenchChainCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Requests a second that the front answers alone, and as many through the chain. Default: 20.")
+            description = "Send this many requests per second through the chain, and as many "
+                    + "to the front process alone. Default: 20.")
     private double rate = 20;
 
-    @Option(names = "--slow", paramLabel = "DURATION", description = "How long the last one is slow. Default: 30s.")
+    @Option(
+            names = "--slow",
+            paramLabel = "DURATION",
+            description = "Keep the last process slow for this long. Default: 30s.")
     private @Nullable Duration slow;
 
     @Option(
             names = "--around",
             paramLabel = "DURATION",
-            description = "How long is measured before that, and after it. Default: 10s.")
+            description = "Measure for this long before and after the slow phase. Default: 10s.")
     private @Nullable Duration around;
 
     @Option(
             names = "--slowness",
             paramLabel = "DURATION",
-            description = "What the last one takes for an answer then. Default: 5s.")
+            description = "Delay each response by this much in the slow phase. Default: 5s.")
     private Duration slowness = Duration.ofSeconds(5);
 
-    @Option(names = "--quick", description = "Shorter: under a minute.")
+    @Option(names = "--quick", description = "Finish in under a minute.")
     private boolean quick;
 
     @Mixin
@@ -67,7 +74,7 @@ final class BenchChainCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!(rate >= 1 && rate <= 500)) {
-            throw new UsageError("--rate " + rate + " is not within 1..500");
+            throw new UsageError("--rate must be between 1 and 500, got " + rate);
         }
         Duration usual = Duration.ofSeconds(quick ? 8 : 30);
         Duration beside = around == null ? Duration.ofSeconds(quick ? 4 : 10) : around;

@@ -35,14 +35,17 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench chaos}. */
 @Command(
         name = "chaos",
-        description =
-                "Shows how reliable a cluster is: starts nodes as processes of their own, kills, freezes, starves and"
-                        + " parts them, and prints what came of it beside what was hoped for.",
+        description = {
+            "Test a cluster under failures.",
+            "",
+            "Starts node processes, then kills, freezes, starves and partitions "
+                    + "them, and prints each result with its target."
+        },
         footer = {
             "",
             "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
             "lease, churn, everywhere, upgrade (needs --from).",
-            "Exits with 0 where all was as hoped for or could not be tried, otherwise with 1.",
+            "Exits with 1 if a scenario misses its target, and with 0 if all pass or are skipped.",
             "",
             "Examples:",
             "  tagbahn bench chaos --quick",
@@ -59,37 +62,44 @@ final class BenchChaosCommand implements Callable<Integer> {
 
     private final Environment environment;
 
-    @Option(names = "--scenario", paramLabel = "NAME", description = "Which. Repeatable. Default: all.")
+    @Option(names = "--scenario", paramLabel = "NAME", description = "Run this scenario. Repeatable. Default: all.")
     private List<String> scenarios = new ArrayList<>();
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of each cluster. Default: as the scenario needs.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Start this many nodes per cluster. Default: depends on the scenario.")
     private @Nullable Integer nodes;
 
-    @Option(names = "--trials", paramLabel = "N", description = "How often. Default: as the scenario needs.")
+    @Option(
+            names = "--trials",
+            paramLabel = "N",
+            description = "Run this many trials. Default: depends on the scenario.")
     private @Nullable Integer trials;
 
     @Option(
             names = "--outage",
             paramLabel = "SECONDS",
-            description = "How long the registry is gone in the scenario of that name. Default: 60, quickly 10.")
+            description = "Stop the registry for this long in the outage scenario. Default: 60, or 10 with --quick.")
     private @Nullable Integer outage;
 
     @Option(
             names = "--from",
             paramLabel = "DIR",
-            description = "An unpacked distribution of another build, for the scenario upgrade.")
+            description = "Upgrade from this unpacked distribution in the upgrade scenario.")
     private @Nullable Path from;
 
-    @Option(names = "--quick", description = "Few trials on three nodes, about a minute in all.")
+    @Option(names = "--quick", description = "Run a few trials on three nodes, in about a minute.")
     private boolean quick;
 
-    @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "Of what is left to chance.")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Seed the random choices. Default: 1.")
     private long seed;
 
-    @Option(
-            names = "--out",
-            paramLabel = "DIR",
-            description = "Keep chaos.json and what the nodes logged there. Default: nothing is kept.")
+    @Option(names = "--out", paramLabel = "DIR", description = "Save chaos.json and the node logs in this directory.")
     private @Nullable Path out;
 
     @Mixin
@@ -110,7 +120,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         try {
             List<Finding> findings = run(plan, earlier);
             if (environment.stop().isRaised()) {
-                environment.say("stopped before the end");
+                environment.say("interrupted before completion");
                 return ExitCode.UNAVAILABLE;
             }
             JsonObject document = document(findings);
@@ -129,7 +139,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         }
     }
 
-    /** In a thread of its own, so that a signal ends it, and with it all that it has started. */
+    /** Runs on a separate thread, so that a signal can interrupt the run and stop the processes it started. */
     private List<Finding> run(Chaos.Plan plan, Optional<NodeStarter> earlier) {
         environment.stop().heed();
         CompletableFuture<List<Finding>> run = new CompletableFuture<>();
@@ -164,7 +174,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         Path distribution = from;
         if (distribution == null) {
             if (scenarios.contains(UPGRADE)) {
-                throw new UsageError("--scenario " + UPGRADE + " needs --from, a distribution of another build");
+                throw new UsageError("--scenario " + UPGRADE + " requires --from DIR, a distribution of another build");
             }
             return Optional.empty();
         }
@@ -176,17 +186,18 @@ final class BenchChaosCommand implements Callable<Integer> {
     private void check() {
         for (String scenario : scenarios) {
             if (!Chaos.names().contains(scenario)) {
-                throw new UsageError("--scenario '" + scenario + "' is none of " + String.join(", ", Chaos.names()));
+                throw new UsageError(
+                        "--scenario must be one of " + String.join(", ", Chaos.names()) + ", got '" + scenario + "'");
             }
         }
         if (nodes != null && (nodes < NODES_MIN || nodes > NODES_MAX)) {
-            throw new UsageError("--nodes " + nodes + " is not within " + NODES_MIN + ".." + NODES_MAX);
+            throw new UsageError("--nodes must be between " + NODES_MIN + " and " + NODES_MAX + ", got " + nodes);
         }
         if (outage != null && (outage < 1 || outage > OUTAGE_MAX)) {
-            throw new UsageError("--outage " + outage + " is not within 1.." + OUTAGE_MAX);
+            throw new UsageError("--outage must be between 1 and " + OUTAGE_MAX + ", got " + outage);
         }
         if (trials != null && (trials < 1 || trials > TRIALS_MAX)) {
-            throw new UsageError("--trials " + trials + " is not within 1.." + TRIALS_MAX);
+            throw new UsageError("--trials must be between 1 and " + TRIALS_MAX + ", got " + trials);
         }
     }
 
@@ -203,7 +214,7 @@ final class BenchChaosCommand implements Callable<Integer> {
                 .collect(Collectors.joining(" "));
         environment.out().line(finding.outcome() + "  " + finding.scenario() + "  " + figures);
         if (!finding.aim().isEmpty()) {
-            environment.out().line("        aim: " + finding.aim());
+            environment.out().line("        target: " + finding.aim());
         }
         environment.out().flush();
     }

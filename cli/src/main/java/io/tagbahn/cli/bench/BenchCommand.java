@@ -5,10 +5,10 @@ import io.tagbahn.cli.console.Environment;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code tagbahn bench}: the measurements. */
+/** {@code tagbahn bench}: the parent of the benchmark commands. */
 @Command(
         name = "bench",
-        description = "Measures: each command runs what it measures by itself, on this machine.",
+        description = "Run benchmarks on this machine.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Example:", "  tagbahn bench thesis --quick"})
 public final class BenchCommand {

@@ -28,13 +28,15 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench load}. */
 @Command(
         name = "load",
-        description =
-                "Measures calls a second and latencies under load, in a closed loop or at given rates, on a cluster"
-                        + " that it starts or on one that runs; beside an echo, which moves the same bytes through the same code"
-                        + " and does nothing.",
+        description = {
+            "Measure throughput and latency.",
+            "",
+            "Loads a new or running cluster in a closed loop or at fixed rates. The baseline is an "
+                    + "echo server that moves the same bytes through the same transport."
+        },
         footer = {
             "",
-            "Latencies at a rate count from when a call was due, so that a node that pauses shows it.",
+            "At a fixed rate, latency counts from the scheduled send time, so pauses of a node show up.",
             "",
             "Examples:",
             "  tagbahn bench load --quick",
@@ -52,92 +54,95 @@ final class BenchLoadCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             split = ",",
             description =
-                    "Nodes that run already. What is registered for the measurement is taken out again. Default: a"
-                            + " cluster is started.")
+                    "Load these running nodes, and deregister the test data afterwards. Default: start a cluster.")
     private List<HostPort> registry = List.of();
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Nodes of the cluster. Default: 1.")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Start this many nodes. Default: 1.")
     private int nodes;
 
     @Option(
             names = "--replicas",
             paramLabel = "K",
             defaultValue = "3",
-            description = "Nodes that hold each entry. Default: 3.")
+            description = "Store each entry on this many nodes. Default: 3.")
     private int replicas;
 
     @Option(
             names = "--operation",
             paramLabel = "NAME[=SHARE],...",
-            description = "tagDiscover, discover, register, heartbeat, serviceNames, or several with their shares."
-                    + " Repeatable: each is measured by itself. Default: tagDiscover.")
+            description = "Measure tagDiscover, discover, register, heartbeat, serviceNames, or a "
+                    + "weighted mix. Repeat for separate runs. Default: tagDiscover.")
     private List<String> operations = List.of("tagDiscover");
 
     @Option(
             names = "--tags-per-call",
             paramLabel = "N",
             defaultValue = "1",
-            description = "In a lookup or a registration. Default: 1.")
+            description = "Put this many tags in each lookup or registration. Default: 1.")
     private int tagsPerCall;
 
     @Option(
             names = "--tags",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Registered before it begins. Default: 1000.")
+            description = "Register this many tags first. Default: 1000.")
     private int tags;
 
     @Option(
             names = "--zipf",
             paramLabel = "EXPONENT",
             defaultValue = "0",
-            description =
-                    "How skewed the tags' popularity is: 0 for all alike, 1 where the n-th is asked for 1/n as often"
-                            + " as the first. Default: 0.")
+            description = "Skew tag popularity: 0 is uniform; with 1, the n-th tag is "
+                    + "queried 1/n as often as the first. Default: 0.")
     private double zipf;
 
-    @Option(names = "--connections", paramLabel = "N", defaultValue = "16", description = "In all. Default: 16.")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            defaultValue = "16",
+            description = "Open this many connections in total. Default: 16.")
     private int connections;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "64",
-            description = "Calls on each connection, in a closed loop. Default: 64.")
+            description = "Keep this many requests in flight per connection in a closed loop. Default: 64.")
     private int inFlight;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             split = ",",
-            description = "Calls a second, with commas between: an open loop each. Default: a closed loop.")
+            description = "Run an open loop at each of these requests per second "
+                    + "(comma-separated). Default: a closed loop.")
     private List<Double> rates = List.of();
 
     @Option(
             names = "--sweep",
-            description = "Look for the knee: the highest share of what a closed loop moves that is kept at a rate.")
+            description = "Find the knee: the highest fraction of closed-loop throughput that an open loop sustains.")
     private boolean sweep;
 
     @Option(
             names = "--knee-p99",
             paramLabel = "DURATION",
-            description = "99th percentile up to which a rate counts as kept. Default: 5ms.")
+            description = "Count a rate as sustained up to this p99 latency. Default: 5ms.")
     private Duration kneeP99 = Duration.ofMillis(5);
 
     @Option(
             names = "--processes",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Processes that make the load. Default: 1.")
+            description = "Generate load from this many processes. Default: 1.")
     private int processes;
 
-    @Option(names = "--warm-up", paramLabel = "DURATION", description = "Default: 5s.")
+    @Option(names = "--warm-up", paramLabel = "DURATION", description = "Warm up for this long. Default: 5s.")
     private @Nullable Duration warmUp;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of each load. Default: 10s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 10s.")
     private @Nullable Duration length;
 
-    @Option(names = "--quick", description = "Shorter: under a minute, unless there is much to measure.")
+    @Option(names = "--quick", description = "Use short runs, usually under a minute in total.")
     private boolean quick;
 
     @Mixin
@@ -178,15 +183,15 @@ final class BenchLoadCommand implements Callable<Integer> {
         within("--connections", connections, processes, 10_000);
         within("--in-flight", inFlight, 1, 8_192);
         if (!(zipf >= 0 && zipf <= 10)) {
-            throw new UsageError("--zipf " + zipf + " is not within 0..10");
+            throw new UsageError("--zipf must be between 0 and 10, got " + zipf);
         }
         for (double rate : rates) {
             if (!(rate >= 1 && rate <= 10_000_000)) {
-                throw new UsageError("--rate " + rate + " is not within 1..10000000");
+                throw new UsageError("--rate must be between 1 and 10000000, got " + rate);
             }
         }
         if (sweep && !rates.isEmpty()) {
-            throw new UsageError("--sweep chooses the rates itself: leave out --rate");
+            throw new UsageError("--sweep and --rate cannot be used together");
         }
         return new LoadPlan(
                 registry,
@@ -216,7 +221,7 @@ final class BenchLoadCommand implements Callable<Integer> {
 
     private static void within(String option, int value, int min, int max) {
         if (value < min || value > max) {
-            throw new UsageError(option + " " + value + " is not within " + min + ".." + max);
+            throw new UsageError(option + " must be between " + min + " and " + max + ", got " + value);
         }
     }
 

@@ -28,14 +28,15 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench overload}. */
 @Command(
         name = "overload",
-        description =
-                "Offers a cluster up to ten times what it can answer, with the contract under load and without: what is"
-                        + " answered in time, what is refused and what a refusal costs, how often callers call again, whether"
-                        + " leases are lost, and how long it takes until all is as before.",
+        description = {
+            "Measure a cluster under overload.",
+            "",
+            "Offers up to ten times the cluster's capacity, with and without the overload protocol. "
+                    + "Reports goodput, shed requests and their cost, retries, lost leases and recovery time."
+        },
         footer = {
             "",
-            "Nodes and the load that is made are held to processors of their own where there is taskset, so that one does"
-                    + " not take from the other.",
+            "If taskset is available, the nodes and the load generator are pinned to separate processors.",
             "",
             "Examples:",
             "  tagbahn bench overload --quick",
@@ -47,54 +48,54 @@ final class BenchOverloadCommand implements Callable<Integer> {
 
     private final Environment environment;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the cluster. Default: 1.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Start this many nodes. Default: 1.")
     private @Nullable Integer nodes;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Owners of each entry. Default: as many as nodes.")
+    @Option(names = "--replicas", paramLabel = "N", description = "Store each entry on this many nodes. Default: all.")
     private @Nullable Integer replicas;
 
     @Option(
             names = "--skew",
             paramLabel = "N",
-            description =
-                    "How much more some tags are asked for than others: the n-th in proportion to 1 / n^N. Default:"
-                            + " 0, all alike.")
+            description = "Query the n-th tag in proportion to 1 / n^N. Default: 0 (uniform).")
     private @Nullable Double skew;
 
     @Option(
             names = "--hot-reads",
             paramLabel = "N",
-            description = "Reads of one tag a second from which on a node asks all its owners in turn; 0: never."
-                    + " Default: 200.")
+            description = "Rotate among all owners of a tag from this many reads per "
+                    + "second; 0 disables this. Default: 200.")
     private @Nullable Integer hotReads;
 
     @Option(
             names = "--times",
             paramLabel = "N",
             split = ",",
-            description =
-                    "Times of what can be sustained that are offered, with commas between. Default: 0.5,1,2,5,10.")
+            description = "Offer these multiples of the sustainable rate (comma-separated). Default: 0.5,1,2,5,10.")
     private List<Double> times = List.of();
 
     @Option(
             names = "--peers-per-tag",
             paramLabel = "N",
-            description = "Live instances in each answer: what an answer weighs. Default: 250.")
+            description = "Return this many instances in each response. Default: 250.")
     private @Nullable Integer peersPerTag;
 
-    @Option(names = "--leases", paramLabel = "N", description = "Renewed throughout. Default: 1000.")
+    @Option(names = "--leases", paramLabel = "N", description = "Renew this many leases throughout. Default: 1000.")
     private @Nullable Integer leases;
 
-    @Option(names = "--deadline", paramLabel = "DURATION", description = "Of each call. Default: 500ms.")
+    @Option(
+            names = "--deadline",
+            paramLabel = "DURATION",
+            description = "Give each request this deadline. Default: 500ms.")
     private @Nullable Duration deadline;
 
-    @Option(names = "--warm-up", paramLabel = "DURATION", description = "Default: 12s.")
+    @Option(names = "--warm-up", paramLabel = "DURATION", description = "Warm up for this long. Default: 12s.")
     private @Nullable Duration warmUp;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of each load. Default: 8s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 8s.")
     private @Nullable Duration length;
 
-    @Option(names = "--quick", description = "Fewer and shorter, for the shapes: under a minute.")
+    @Option(names = "--quick", description = "Use fewer, shorter runs and finish in under a minute.")
     private boolean quick;
 
     @Mixin
@@ -103,7 +104,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "How often each load is offered where all keep to the contract. Default: 3.")
+            description = "Repeat each load this many times when all sides follow the overload protocol. Default: 3.")
     private @Nullable Integer rounds;
 
     BenchOverloadCommand(Environment environment) {

@@ -26,9 +26,11 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench resilience}. */
 @Command(
         name = "resilience",
-        description = "Calls backends that retain memory for each request until they are killed and started again,"
-                + " through callers that do nothing about it, that retry, that have a circuit breaker, that have a"
-                + " bulkhead, and that do all of it.",
+        description = {
+            "Compare retries, circuit breakers and bulkheads.",
+            "",
+            "Calls backends that leak memory until they are killed and " + "restarted, once with each client policy."
+        },
         footer = {
             "",
             "Examples:",
@@ -43,19 +45,23 @@ final class BenchResilienceCommand implements Callable<Integer> {
             names = "--policy",
             paramLabel = "POLICY",
             split = ",",
-            description = "none, retry, breaker, bulkhead, all; with commas between. Default: each of them.")
+            description = "Test these policies (comma-separated): none, retry, breaker, "
+                    + "bulkhead, all. Default: each of them.")
     private List<Policy> policies = List.of(Policy.values());
 
-    @Option(names = "--backends", paramLabel = "N", description = "Processes that leak. Default: 8.")
+    @Option(names = "--backends", paramLabel = "N", description = "Start this many leaking backends. Default: 8.")
     private int backends = 8;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Requests a second, all together. Default: 60.")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Send this many requests per second in total. Default: 60.")
     private double rate = 60;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of the load of each policy. Default: 2m.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each policy for this long. Default: 2m.")
     private @Nullable Duration length;
 
-    @Option(names = "--quick", description = "Less memory and shorter times: under a minute.")
+    @Option(names = "--quick", description = "Use less memory and finish in under a minute.")
     private boolean quick;
 
     @Mixin
@@ -68,10 +74,10 @@ final class BenchResilienceCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (backends < 1 || backends > 20) {
-            throw new UsageError("--backends " + backends + " is not within 1..20");
+            throw new UsageError("--backends must be between 1 and 20, got " + backends);
         }
         if (!(rate >= 1 && rate <= 1_000)) {
-            throw new UsageError("--rate " + rate + " is not within 1..1000");
+            throw new UsageError("--rate must be between 1 and 1000, got " + rate);
         }
         Duration usual = quick ? Duration.ofSeconds(5) : Duration.ofMinutes(2);
         Duration duration = length == null ? usual : length;

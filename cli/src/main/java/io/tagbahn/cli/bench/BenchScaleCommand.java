@@ -31,14 +31,16 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench scale}. */
 @Command(
         name = "scale",
-        description =
-                "Measures what registering, heartbeats and lookups cost as tags, instances, nodes and replicas grow, up to"
-                        + " 100,000 instances with 1,000,000 tags on one node and on five: time, CPU of the nodes, messages"
-                        + " between them, memory; and estimates it for clusters that are too large to run here.",
+        description = {
+            "Measure how costs grow with data and cluster size.",
+            "",
+            "Reports time, CPU, messages and memory of registrations, heartbeats and "
+                    + "lookups, up to 100,000 instances with 1,000,000 tags on one and on five "
+                    + "nodes, and extrapolates to larger clusters."
+        },
         footer = {
             "",
-            "With 1,000,000 tags five nodes take about 4 GB of memory together; all of it takes about half an hour on two"
-                    + " processors.",
+            "The full run needs about 4 GB of memory and takes about half an hour on two processors.",
             "",
             "Examples:",
             "  tagbahn bench scale --quick",
@@ -53,47 +55,47 @@ final class BenchScaleCommand implements Callable<Integer> {
             names = "--tags",
             paramLabel = "N",
             split = ",",
-            description = "Tags of each instance, with commas between. Default: 1,10,100,1000.")
+            description = "Test these numbers of tags per instance (comma-separated). Default: 1,10,100,1000.")
     private List<Integer> tags = List.of();
 
     @Option(
             names = "--instances",
             paramLabel = "N",
             split = ",",
-            description = "Instances with ten tags each, with commas between; as many as the last are kept alive by"
-                    + " heartbeats. Default: 100,1000,10000,100000.")
+            description = "Test these numbers of instances with ten tags each (comma-separated). The last is "
+                    + "also used for heartbeats. Default: 100,1000,10000,100000.")
     private List<Integer> instances = List.of();
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             split = ",",
-            description = "Sizes of clusters, with commas between. Default: 1,2,3,4,5.")
+            description = "Test these cluster sizes (comma-separated). Default: 1,2,3,4,5.")
     private List<Integer> nodes = List.of();
 
     @Option(
             names = "--replicas",
             paramLabel = "K",
             split = ",",
-            description = "Nodes that hold each tag, with commas between. Default: 1,2,3,5.")
+            description = "Test these replica counts (comma-separated). Default: 1,2,3,5.")
     private List<Integer> replicas = List.of();
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of each load. Default: 2s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 2s.")
     private @Nullable Duration length;
 
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
-            description = "How long each operation is used on a cluster before it is measured. Default: 8s.")
+            description = "Warm up each operation on each cluster for this long. Default: 8s.")
     private @Nullable Duration warmUp;
 
     @Option(
             names = "--heartbeats",
             paramLabel = "DURATION",
-            description = "How long heartbeats are counted, seven times. Default: 60s.")
+            description = "Run each of the seven heartbeat measurements for this long. Default: 60s.")
     private @Nullable Duration beatLength;
 
-    @Option(names = "--quick", description = "Fewer and shorter, for the shapes: about two minutes.")
+    @Option(names = "--quick", description = "Use fewer, shorter runs and finish in about two minutes.")
     private boolean quick;
 
     @Mixin

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 
-/** What a measurement says of the machine that it ran on. */
+/** Describes the machine on which a benchmark ran. */
 final class MachineInfo {
 
     private MachineInfo() {}
@@ -26,7 +26,7 @@ final class MachineInfo {
         if (system instanceof com.sun.management.OperatingSystemMXBean more) {
             machine.addProperty("memoryBytes", more.getTotalMemorySize());
         }
-        // Negative where the system does not tell.
+        // Negative if the platform does not report it.
         double load = system.getSystemLoadAverage();
         if (load >= 0) {
             machine.addProperty("loadAverage", load);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Clusters of {@code tagbahn serve} processes at free ports, each with folders of its own, for measurements. */
+/** Starts clusters of {@code tagbahn serve} processes for benchmarks, on free ports and with separate directories. */
 final class ProcessClusters implements ClusterStarter {
 
     private static final Duration READY_MAX = Duration.ofMinutes(2);
@@ -26,7 +26,7 @@ final class ProcessClusters implements ClusterStarter {
     private final Environment environment;
     private int started;
 
-    /** @param folder for the clusters' data and logs */
+    /** @param folder the parent of all data directories and logs */
     ProcessClusters(Path folder, Environment environment) {
         this.folder = folder;
         this.environment = environment;
@@ -73,15 +73,16 @@ final class ProcessClusters implements ClusterStarter {
         while (!condition.getAsBoolean()) {
             cluster.checkAlive();
             if (environment.nanos().getAsLong() - endNanos > 0) {
-                throw new NotReady("the nodes have not found each other within " + READY_MAX, Optional.empty());
+                throw new NotReady(
+                        "the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s", Optional.empty());
             }
             if (environment.stop().await(POLL)) {
-                throw new NotReady("stopped while the nodes were starting", Optional.empty());
+                throw new NotReady("interrupted while the nodes were starting", Optional.empty());
             }
         }
     }
 
-    /** Nodes of this distribution. */
+    /** A running cluster of child processes. */
     private static final class Started implements RunningCluster {
 
         private final List<NodeProcess> processes = new ArrayList<>();

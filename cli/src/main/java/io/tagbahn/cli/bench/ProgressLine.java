@@ -5,12 +5,12 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
 
-/** How far a long command has come and how long it will take, on standard error: one line that is written over. */
+/** A progress bar with the estimated remaining time, on standard error. */
 final class ProgressLine {
 
     private static final int BAR_CHARS = 30;
 
-    /** Before so much is done, the time that has gone by says nothing of what is left. */
+    /** Below this fraction, the elapsed time is too short for an estimate. */
     private static final double SHARE_TO_GUESS = 0.005;
 
     private final Environment environment;
@@ -25,16 +25,16 @@ final class ProgressLine {
     }
 
     /**
-     * Tells it.
+     * Updates the progress bar.
      *
-     * @param share that is done; 0 to 1
-     * @param now what is going on
-     * @throws NotReady where the command is to stop
+     * @param share the completed fraction, from 0 to 1
+     * @param now the current step
+     * @throws NotReady if the command was interrupted
      */
     void at(double share, String now) {
         environment.stop().check();
         if (!overwriting && now.equals(last) && share < 1) {
-            return; // a line for each step would bury what is worth reading
+            return; // without a terminal, print only when the step changes
         }
         last = now;
         int full = (int) (share * BAR_CHARS);

@@ -13,21 +13,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What becomes of a measurement's figures: a table or JSON, and files where a folder for them is named. */
+/** The output options of a benchmark. Prints a table or JSON, and optionally saves result files. */
 final class ResultFiles {
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description =
-                    "Keep the figures there as JSON and CSV, and the plots as SVG and on an HTML page, which needs no"
-                            + " network. Default: nothing is kept.")
+            description = "Save the results in this directory as JSON, CSV, SVG and a self-contained HTML page.")
     private @Nullable Path out;
 
     @Mixin
     private JsonOption json = new JsonOption();
 
-    /** A document with a row for each line of the table; more can be added. */
+    /** Creates the result document with one row per table line. Callers may add fields. */
     static JsonObject document(JsonArray rows) {
         JsonObject document = new JsonObject();
         document.add("machine", MachineInfo.here());
@@ -36,9 +34,9 @@ final class ResultFiles {
     }
 
     /**
-     * Prints the figures, and keeps them where that was asked for.
+     * Prints the results and, with {@code --out}, saves them.
      *
-     * @param name of the measurement, which the files' names begin with
+     * @param name the benchmark's name, which starts each file name
      */
     void deliver(String name, JsonObject document, Report report, Environment environment) {
         Path kept = out;

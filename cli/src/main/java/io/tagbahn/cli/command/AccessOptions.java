@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a command shows to the nodes that it asks, and what it believes of them. */
+/** The token and TLS options for connections to the registry. */
 public final class AccessOptions {
 
     public static final String TOKEN = "TAGBAHN_TOKEN";
@@ -21,45 +21,41 @@ public final class AccessOptions {
     static final String TLS = "TAGBAHN_TLS";
     static final String TLS_CA = "TAGBAHN_TLS_CA";
 
-    /** The first handshake of a process loads the classes that it needs, on a machine that may be busy. */
+    /** The first handshake also loads the TLS classes, possibly on a busy machine. */
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "The token to show. Others on this machine may see it in the list of processes: rather use"
-                    + " --token-file, or the environment variable TAGBAHN_TOKEN.")
+            description = "Authenticate with this token. It is visible in the process list, "
+                    + "so prefer --token-file or TAGBAHN_TOKEN.")
     private @Nullable String token;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Holds the token to show. Default: the environment variable TAGBAHN_TOKEN_FILE.")
+            description = "Read the token from this file. Default: TAGBAHN_TOKEN_FILE.")
     private @Nullable Path tokenFile;
 
-    @Option(
-            names = "--tls",
-            description = "Encrypt, and believe certificates of public authorities. Default: the environment variable"
-                    + " TAGBAHN_TLS, where it is 'true'.")
+    @Option(names = "--tls", description = "Use TLS and trust the public CAs. Default: on if TAGBAHN_TLS is 'true'.")
     private boolean tls;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description = "Encrypt, and believe certificates that an authority in this file (PEM) vouches for. Default:"
-                    + " the environment variable TAGBAHN_TLS_CA.")
+            description = "Use TLS and trust the CAs in this PEM file. Default: TAGBAHN_TLS_CA.")
     private @Nullable Path authorities;
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Certificate (PEM) to show to nodes that ask for one; with --tls-key.")
+            description = "Present this PEM client certificate. Requires --tls-key.")
     private @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM, PKCS #8).")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Use this PKCS #8 PEM key for --tls-cert.")
     private @Nullable Path key;
 
-    /** The configuration with what these options and the environment say. */
+    /** Applies these options and their environment variables to a client configuration. */
     RegistryClientConfig apply(RegistryClientConfig config, Environment environment) {
         RegistryClientConfig applied = config;
         Optional<TokenSource> source = token(environment);
@@ -75,7 +71,7 @@ public final class AccessOptions {
 
     private Optional<TokenSource> token(Environment environment) {
         if (token != null && tokenFile != null) {
-            throw new UsageError("--token and --token-file exclude each other");
+            throw new UsageError("--token and --token-file cannot be used together");
         }
         if (token != null) {
             return Optional.of(TokenSource.of(token));
@@ -91,7 +87,7 @@ public final class AccessOptions {
 
     private Optional<TlsConfig> tls(Environment environment) {
         if ((certificate == null) != (key == null)) {
-            throw new UsageError("--tls-cert and --tls-key are given together, or neither is");
+            throw new UsageError("--tls-cert and --tls-key must be given together");
         }
         Optional<Path> believed = Optional.ofNullable(authorities)
                 .or(() -> environment.variable(TLS_CA).map(text -> path(TLS_CA, text)));
@@ -108,7 +104,7 @@ public final class AccessOptions {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw new UsageError("the environment variable " + variable + " is no path: " + e.getReason());
+            throw new UsageError("environment variable " + variable + " is not a valid path: " + e.getReason());
         }
     }
 }

@@ -22,17 +22,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The thesis's case study (chapter 6.3): works of art, services that hold some of them, and who has horror works.
+ * The thesis's case study (chapter 6.3): services that offer works of art, and a query for horror works.
  *
  * @param entries the tags of each instance, in the order of the thesis
- * @param question as people write it
+ * @param question the query, with prefixed names
  */
 public record CaseStudy(TermExpander terms, Map<Instance, List<Tag>> entries, String question) {
 
     private static final String NAMESPACE = "http://example.org/obras#";
     private static final String FOLDER = "/io/tagbahn/casestudy/";
 
-    /** The thesis names no port. */
+    /** The thesis gives no port. */
     private static final int PORT = 8080;
 
     public static CaseStudy load() {
@@ -46,7 +46,7 @@ public record CaseStudy(TermExpander terms, Map<Instance, List<Tag>> entries, St
         return new CaseStudy(terms, entries, statement(rows("queries.tsv").get(0), 0));
     }
 
-    /** The ontology's document. */
+    /** Returns the case study's ontology. */
     public static OntologyFile ontology() {
         return new OntologyFile(new Iri("http://example.org/obras"), RdfFormat.TURTLE, bytes("obras.ttl"));
     }
@@ -70,7 +70,7 @@ public record CaseStudy(TermExpander terms, Map<Instance, List<Tag>> entries, St
     private static byte[] bytes(String file) {
         try (InputStream in = Ontology.class.getResourceAsStream(FOLDER + file)) {
             if (in == null) {
-                throw new IllegalStateException("this build lacks " + FOLDER + file);
+                throw new IllegalStateException("missing resource " + FOLDER + file);
             }
             return in.readAllBytes();
         } catch (IOException e) {

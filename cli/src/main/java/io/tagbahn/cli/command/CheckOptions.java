@@ -12,56 +12,53 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How an instance says that the registry is to check it. */
+/** The options of {@code register} for named ports and health checks. */
 final class CheckOptions {
 
-    @Option(
-            names = "--port",
-            paramLabel = "NAME=PORT",
-            description = "A further port of the instance, by name. Repeatable.")
+    @Option(names = "--port", paramLabel = "NAME=PORT", description = "Add a named port. Repeatable.")
     private List<String> ports = List.of();
 
     @Option(
             names = "--check",
             paramLabel = "CHECK",
-            description = "Has the registry check the instance: tcp, http=/PATH or grpc[=SERVICE]. While it fails, the"
-                    + " instance is not handed out.")
+            description = "Have the registry probe the instance: tcp, http=/PATH or "
+                    + "grpc[=SERVICE]. Lookups skip it while it is unhealthy.")
     private @Nullable String check;
 
     @Option(
             names = "--check-port",
             paramLabel = "NAME",
-            description = "Which of the ports of --port is checked. Default: that of --address.")
+            description = "Probe this named port. Default: the port of --address.")
     private String portName = "";
 
-    @Option(names = "--check-tls", description = "Checks by TLS. The certificate isn't verified.")
+    @Option(names = "--check-tls", description = "Probe over TLS, without verifying the certificate.")
     private boolean tls;
 
     @Option(
             names = "--check-interval",
             paramLabel = "DURATION",
-            description = "Between two checks; 500ms to 1h. Default: 10s.")
+            description = "Probe at this interval, 500ms to 1h. Default: 10s.")
     private Duration interval = HealthCheck.INTERVAL_DEFAULT;
 
     @Option(
             names = "--check-timeout",
             paramLabel = "DURATION",
-            description = "How long a check may take; 10ms to 60s, at most the interval. Default: 2s.")
+            description = "Fail a probe after this time, 10ms to 60s and at most the interval. Default: 2s.")
     private @Nullable Duration timeout;
 
     @Option(
             names = "--check-up",
             paramLabel = "N",
-            description = "Checks that must pass in a row until it is handed out again. Default: 2.")
+            description = "Mark the instance healthy after this many consecutive passes. Default: 2.")
     private int up = HealthCheck.UP_DEFAULT;
 
     @Option(
             names = "--check-down",
             paramLabel = "N",
-            description = "Checks that must fail in a row until it isn't handed out. Default: 3.")
+            description = "Mark the instance unhealthy after this many consecutive failures. Default: 3.")
     private int down = HealthCheck.DOWN_DEFAULT;
 
-    /** The instance with its ports and its check. */
+    /** Adds the named ports and the health check to an instance. */
     Instance apply(Instance instance) {
         Instance reached = ports.isEmpty() ? instance : instance.withNamedPorts(namedPorts());
         if (check == null) {
@@ -82,7 +79,7 @@ final class CheckOptions {
             try {
                 byName.put(entry.substring(0, Math.max(0, equals)), Integer.valueOf(entry.substring(equals + 1)));
             } catch (NumberFormatException e) {
-                throw new InvalidArgument("--port", "'" + entry + "' is not NAME=PORT");
+                throw new InvalidArgument("--port", "expected NAME=PORT, got '" + entry + "'");
             }
         }
         return byName;

@@ -30,13 +30,16 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn cluster}. */
 @Command(
         name = "cluster",
-        description =
-                "Runs a cluster on this machine, each node in a process of its own, until SIGTERM or SIGINT, which"
-                        + " ends them one after the other. Prints a line 'node ID PID HOST:PORT' for each, and a line"
-                        + " 'ready HOST:PORT,...' when all see all. A node that dies is reported and not replaced.",
+        description = {
+            "Run a local cluster, one process per node.",
+            "",
+            "Prints 'node ID PID HOST:PORT' for each node, and 'ready HOST:PORT,...' when "
+                    + "the cluster has formed. SIGTERM or SIGINT stops the nodes one at a time. A "
+                    + "node that dies is reported but not restarted."
+        },
         footer = {
             "",
-            "A node takes its port, the one above it, and the third above it for HTTP.",
+            "A node with Thrift port P also uses P+1 for other nodes and P+3 for HTTP.",
             "",
             "Example:",
             "  tagbahn cluster --nodes 3 --data-dir nodes",
@@ -51,12 +54,12 @@ public final class ClusterCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration READY_MAX = Duration.ofMinutes(3);
 
-    /** Above what a node takes at most to hand over and to leave. */
+    /** Longer than a node's handover and shutdown. */
     private static final Duration STOP_MAX = Duration.ofSeconds(50);
 
     /**
-     * Ctrl-C reaches all processes of a terminal at once: nodes that left all together could not hand over. They are told
-     * to end by this command, one after the other.
+     * A wrapper that makes a node ignore SIGINT. Ctrl-C reaches all processes of the terminal at once, and nodes that
+     * leave together cannot hand over their data. This command stops them one at a time instead.
      */
     private static final List<String> DEAF_TO_INTERRUPTS =
             List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "tagbahn");
@@ -66,31 +69,30 @@ public final class ClusterCommand implements Callable<Integer> {
     private final List<HostPort> addresses = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
-    @Option(names = "--nodes", paramLabel = "N", required = true, description = "How many.")
+    @Option(names = "--nodes", paramLabel = "N", required = true, description = "Start this many nodes.")
     private int count;
 
-    @Option(names = "--replicas", paramLabel = "K", description = "Nodes that hold each entry. Default: 3.")
+    @Option(names = "--replicas", paramLabel = "K", description = "Store each entry on this many nodes. Default: 3.")
     private @Nullable String replicas;
 
     @Option(
             names = "--base-port",
             paramLabel = "P",
             defaultValue = "21300",
-            description = "Port of the first node; the next ones are P+10, P+20 and so on. Default: 21300.")
+            description = "Use ports P, P+10, P+20 and so on. Default: 21300.")
     private int basePort;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "For what outlives the processes, a folder for each node. Default: a temporary one.")
+            description = "Keep each node's data in a subdirectory of DIR. Default: a temporary directory.")
     private @Nullable Path directory;
 
     @Option(
             names = "--keys",
             paramLabel = "DIR",
-            description =
-                    "Have the nodes talk to each other encrypted, with the keys in this folder; they are made where"
-                            + " it isn't there (see 'tagbahn keys').")
+            description = "Encrypt traffic between nodes with the keys in DIR, creating them "
+                    + "if it does not exist (see 'tagbahn keys').")
     private @Nullable Path keys;
 
     public ClusterCommand(Environment environment) {
@@ -118,12 +120,12 @@ public final class ClusterCommand implements Callable<Integer> {
 
     private void check() {
         if (count < 1 || count > NODES_MAX) {
-            throw new UsageError("--nodes " + count + " is not within 1.." + NODES_MAX);
+            throw new UsageError("--nodes must be between 1 and " + NODES_MAX + ", got " + count);
         }
         long last = basePort + (long) PORT_STEP * (count - 1);
         if (basePort < 1 || last > PORT_MAX) {
             throw new UsageError(
-                    "--base-port " + basePort + ": the ports of " + count + " nodes do not lie within 1.." + PORT_MAX);
+                    "--base-port " + basePort + ": the ports of " + count + " nodes must be between 1 and " + PORT_MAX);
         }
         if (replicas != null) {
             NodeConfig.parse(Map.of("cluster.replicas", replicas));
@@ -171,7 +173,7 @@ public final class ClusterCommand implements Callable<Integer> {
         return watch();
     }
 
-    /** Whether all nodes have come to see all. */
+    /** Waits until every node sees all others. Returns false on a failure or an interrupt. */
     private boolean awaitAgreement() {
         long endNanos = environment.nanos().getAsLong() + READY_MAX.toNanos();
         List<HostPort> waiting = new ArrayList<>(addresses);
@@ -184,7 +186,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 return false;
             }
             if (environment.nanos().getAsLong() - endNanos > 0) {
-                environment.say("the nodes have not found each other within " + READY_MAX.toSeconds() + " s");
+                environment.say("the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s");
                 return false;
             }
             if (nodes.stream().allMatch(NodeProcess::isReady)) {
@@ -194,7 +196,7 @@ public final class ClusterCommand implements Callable<Integer> {
         return true;
     }
 
-    /** Whether a node of a cluster of so many sees all of them. */
+    /** Returns whether the node at this address sees exactly {@code count} live members. */
     public static boolean seesAll(HostPort address, int count) {
         try (RegistryClient client = RegistryClient.connect(RegistryOptions.configOf(List.of(address)))) {
             return client.members().stream()
@@ -202,11 +204,11 @@ public final class ClusterCommand implements Callable<Integer> {
                             .count()
                     == count;
         } catch (RegistryException e) {
-            return false; // asked again
+            return false; // the caller polls
         }
     }
 
-    /** Tells of nodes that have ended; whether there are any. */
+    /** Reports nodes that have exited, and returns whether any have. */
     private boolean report() {
         for (NodeProcess node : nodes) {
             if (!node.isAlive() && !environment.stop().isRaised() && reported.add(node.id())) {
@@ -222,7 +224,7 @@ public final class ClusterCommand implements Callable<Integer> {
             List<NodeProcess> alive =
                     nodes.stream().filter(NodeProcess::isAlive).toList();
             if (alive.isEmpty()) {
-                environment.say("no node is left");
+                environment.say("all nodes have exited");
                 return ExitCode.UNAVAILABLE;
             }
             environment
@@ -233,13 +235,14 @@ public final class ClusterCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    /** One after the other, so that each can hand over to those that are left; whether all ended by themselves. */
+    /** Stops the nodes one at a time, so that each can hand over its data. Returns false if any had to be killed. */
     private boolean stopAll() {
         boolean inOrder = true;
         for (int i = nodes.size() - 1; i >= 0; i--) {
             NodeProcess node = nodes.get(i);
             if (!node.stop(STOP_MAX)) {
-                environment.say("node " + node.id() + " did not end in " + STOP_MAX.toSeconds() + " s and was killed");
+                environment.say(
+                        "node " + node.id() + " did not stop within " + STOP_MAX.toSeconds() + " s and was killed");
                 inOrder = false;
             }
         }

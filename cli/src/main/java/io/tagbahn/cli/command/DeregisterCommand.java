@@ -15,17 +15,17 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn deregister}. */
 @Command(
         name = "deregister",
-        description = "Deregisters an instance, whatever process registered it.",
+        description = "Deregister an instance, whichever process registered it.",
         footer = {
             "",
-            "Exits with 1 where no such instance is registered.",
+            "Exits with 1 if the instance is not registered.",
             "",
             "Example:",
             "  tagbahn deregister --id books/10.0.0.5:8080"
         })
 public final class DeregisterCommand implements Callable<Integer> {
 
-    /** Below what any registry gives: a heartbeat for it tells whether the instance is there, and renews nothing. */
+    /** Lower than any real generation, so a heartbeat with it tests for existence without renewing the lease. */
     private static final long GENERATION_MIN = 1;
 
     private static final long GENERATION_PRESENT = 0;
@@ -35,7 +35,7 @@ public final class DeregisterCommand implements Callable<Integer> {
     @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The instance.")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "Deregister the instance with this id.")
     private String id = "";
 
     public DeregisterCommand(Environment environment) {
@@ -46,7 +46,7 @@ public final class DeregisterCommand implements Callable<Integer> {
     public Integer call() {
         InstanceId instance = new InstanceId(id);
         try (RegistryClient client = registry.connect(environment)) {
-            // The registry says "done" of an unknown instance as well; a person wants to know of a wrong id.
+            // Deregistration is idempotent, but the user should learn about a mistyped id.
             boolean known = client.heartbeat(List.of(new LeaseRef(instance, GENERATION_MIN)))
                     .unknown()
                     .isEmpty();
@@ -55,7 +55,8 @@ public final class DeregisterCommand implements Callable<Integer> {
                 environment.say("not registered: " + id);
                 environment
                         .err()
-                        .println("  'tagbahn discover --name SERVICE --json' shows the ids of a service's instances");
+                        .println(
+                                "  run 'tagbahn discover --name SERVICE --json' to see the ids of a service's instances");
                 return ExitCode.NOTHING_FOUND;
             }
         }

@@ -29,7 +29,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
         diagnostics = List.copyOf(diagnostics);
     }
 
-    /** A tag that matches, why, and the instances that carry it. */
+    /** A matching tag, the reason for the match, and the instances that advertise it. */
     record Found(Match match, List<Instance> instances) {
 
         Found {

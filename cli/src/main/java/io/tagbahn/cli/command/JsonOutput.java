@@ -15,10 +15,10 @@ import java.math.RoundingMode;
 import java.util.Collection;
 import java.util.Optional;
 
-/** The JSON documents of the commands: names of fields and constants as in the IDL, absent values null. */
+/** The JSON output of the commands. Field names and constants follow the IDL; absent values are null. */
 final class JsonOutput {
 
-    /** Enough for a share of a ring; a double's own digits depend on the JDK. */
+    /** Ring shares are rounded because the digits printed for a double depend on the JDK. */
     private static final int SHARE_DECIMALS = 6;
 
     private JsonOutput() {}
@@ -54,7 +54,7 @@ final class JsonOutput {
         return document;
     }
 
-    /** @param tags how many there are besides the service name */
+    /** @param tags the number of tags, excluding the service name */
     static JsonObject of(LeaseGrant grant, int tags, long millis) {
         JsonObject document = new JsonObject();
         document.addProperty("instanceId", grant.instanceId().value());

@@ -24,17 +24,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tagbahn keys}. */
+/**
+ * {@code tagbahn keys}.
+ *
+ * <p>Certificates come from the JDK's {@code keytool}; Bouncy Castle would add 10 MB for a rarely used command. The CA
+ * key stays with the operator in a PKCS #12 store, and nodes read PEM files.
+ *
+ * <p>Rotation takes three steps (trust the new keys, use them, drop the old ones) because nodes switch at different
+ * times. An interrupted step is simply repeated.
+ */
 @Command(
         name = "keys",
         description = {
-            "Makes and changes the keys by which the nodes of a cluster know each other and talk encrypted.",
+            "Create and rotate the keys that secure traffic between nodes.",
             "",
-            "init makes DIR: keys for every node in DIR/every-node or, with --node, keys for each node in"
-                    + " DIR/nodes/ID, and DIR/authority, which no node needs: keep it where no node is.",
-            "add makes keys for one more node.",
-            "rotate changes all keys, in three steps, one at each call; it says what to hand out before the next. Nodes"
-                    + " take up new files by themselves within seconds."
+            "init creates shared keys in DIR/every-node or, with --node, separate keys in "
+                    + "DIR/nodes/ID. It also creates DIR/authority; keep that off the nodes.",
+            "add creates keys for another node.",
+            "rotate replaces all keys in three steps, one per run, and prints what to distribute "
+                    + "before the next. Nodes reload changed files within seconds."
         },
         footer = {
             "",
@@ -45,7 +53,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class KeysCommand implements Callable<Integer> {
 
-    /** What is to be done. */
     public enum Action {
         INIT,
         ADD,
@@ -59,22 +66,23 @@ public final class KeysCommand implements Callable<Integer> {
 
     private final Environment environment;
 
-    @Parameters(index = "0", paramLabel = "init|add|rotate", description = "What to do.")
+    @Parameters(index = "0", paramLabel = "init|add|rotate", description = "Choose the action.")
     private @Nullable Action action;
 
-    @Parameters(index = "1", paramLabel = "DIR", description = "The folder of the keys.")
+    @Parameters(index = "1", paramLabel = "DIR", description = "Keep the keys in this directory.")
     private @Nullable Path folder;
 
     @Option(
             names = "--node",
             paramLabel = "ID",
-            description = "A node that gets a certificate of its own. Repeatable. Default: one certificate for all.")
+            description = "Issue a separate certificate for this node. Repeatable. "
+                    + "Default: one certificate for all nodes.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
-            description = "With init: name of the cluster (cluster.name). Default: tagbahn.")
+            description = "Set the cluster name (cluster.name); only with init. Default: tagbahn.")
     private @Nullable String cluster;
 
     public KeysCommand(Environment environment) {
@@ -86,13 +94,13 @@ public final class KeysCommand implements Callable<Integer> {
         Action what = action;
         Path keys = folder;
         if (what == null || keys == null) {
-            throw new UsageError("what to do, and the folder of the keys, are needed");
+            throw new UsageError("missing arguments; expected init|add|rotate DIR");
         }
         for (String node : nodes) {
-            NodeConfig.parse(Map.of("node.id", node)); // refused here rather than by the node
+            NodeConfig.parse(Map.of("node.id", node)); // fail now rather than when the node starts
         }
         if (cluster != null && what != Action.INIT) {
-            throw new UsageError("--cluster belongs to 'keys init'");
+            throw new UsageError("--cluster is only valid with 'keys init'");
         }
         try {
             switch (what) {
@@ -112,7 +120,7 @@ public final class KeysCommand implements Callable<Integer> {
         try {
             handOut(KeyFolder.create(keys, name, nodes, new SecureRandom()));
         } catch (FileAlreadyExistsException e) {
-            throw new UsageError(keys + " holds keys; 'tagbahn keys rotate' changes them");
+            throw new UsageError(keys + " already contains keys; run 'tagbahn keys rotate' to replace them");
         }
     }
 
@@ -127,20 +135,20 @@ public final class KeysCommand implements Callable<Integer> {
 
     private void rotate(KeyFolder keys) throws IOException {
         if (!nodes.isEmpty()) {
-            throw new UsageError("all keys are changed together, not those of one node: leave out --node");
+            throw new UsageError("rotate replaces the keys of all nodes together; omit --node");
         }
         KeyFolder.Step done = keys.rotate();
         handOut(keys);
         environment.say(
                 switch (done) {
                     case ADDED ->
-                        "step 1 of 3: nodes will know the new keys and use the old ones. When all nodes have these files,"
-                                + " run it again";
+                        "step 1 of 3: nodes will trust the new keys and still use the old ones. "
+                                + "Copy these files to all nodes, then run this again";
                     case SWITCHED ->
-                        "step 2 of 3: nodes will use the new keys and know the old ones. When all nodes have these files,"
-                                + " run it again";
+                        "step 2 of 3: nodes will use the new keys and still trust the old ones. "
+                                + "Copy these files to all nodes, then run this again";
                     case AT_REST ->
-                        "step 3 of 3: nodes will know the new keys only. When all nodes have these files, it is done";
+                        "step 3 of 3: nodes will trust only the new keys. Copy these files to all nodes to finish";
                 });
     }
 
@@ -154,11 +162,11 @@ public final class KeysCommand implements Callable<Integer> {
         try {
             return KeyFolder.open(keys, new SecureRandom());
         } catch (NoSuchFileException e) {
-            throw new UsageError(keys + " holds no keys; 'tagbahn keys init " + keys + "' makes some");
+            throw new UsageError(keys + " contains no keys; run 'tagbahn keys init " + keys + "' to create them");
         }
     }
 
-    /** The keys in a folder; made there, for every node, where there are none. */
+    /** Opens a key directory, or creates one with keys shared by all nodes. */
     static KeyFolder openedOrMade(Path keys) {
         try {
             return Files.exists(keys)

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tagbahn members}. */
 @Command(
         name = "members",
-        description = "Prints the nodes of the registry, as the asked node sees them.",
+        description = "List the cluster's members, as one node sees them.",
         footer = {"", "Example:", "  tagbahn members --json"})
 public final class MembersCommand implements Callable<Integer> {
 

@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn names}. */
 @Command(
         name = "names",
-        description = "Prints all registered entries, service names and tags alike, in the order of their UTF-8 bytes.",
+        description = "List all service names and tags, in UTF-8 byte order.",
         footer = {"", "Example:", "  tagbahn names --prefix-filter http://example.org/ --limit 20"})
 public final class NamesCommand implements Callable<Integer> {
 
-    /** Entries asked for in one call: they are printed before the next ones are fetched. */
+    /** Each page is printed before the next is fetched. */
     private static final int PAGE_ENTRIES = 10_000;
 
     private final Environment environment;
@@ -35,10 +35,10 @@ public final class NamesCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--prefix-filter", paramLabel = "P", description = "Only entries that begin so.")
+    @Option(names = "--prefix-filter", paramLabel = "P", description = "List only entries that start with this text.")
     private @Nullable String prefixFilter;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many entries. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "List at most this many entries. Default: all.")
     private @Nullable Long limit;
 
     public NamesCommand(Environment environment) {
@@ -49,11 +49,11 @@ public final class NamesCommand implements Callable<Integer> {
     public Integer call() {
         long left = Optional.ofNullable(limit).orElse(Long.MAX_VALUE);
         if (left < 1) {
-            throw new InvalidArgument("--limit", left + " is not within 1.." + Long.MAX_VALUE);
+            throw new InvalidArgument("--limit", "must be at least 1, got " + left);
         }
         long printed;
         try (RegistryClient client = registry.connect(environment)) {
-            // Nothing is printed before the registry has answered: a failure leaves standard output empty.
+            // Fetch before printing anything, so that an early failure leaves standard output empty.
             NamesPage first = page(client, left, Optional.empty());
             if (json.isWanted()) {
                 Output.JsonStrings strings = environment.out().jsonStrings();
@@ -77,12 +77,12 @@ public final class NamesCommand implements Callable<Integer> {
             if (page.nextCursor().isEmpty() || printed >= limit) {
                 break;
             }
-            // Whoever reads gets this page while the next one is fetched, and a reader who has left is noticed.
+            // Lets the reader process this page during the next fetch, and detects a closed pipe.
             environment.out().flush();
             page = page(client, limit - printed, page.nextCursor());
         }
         if (degraded) {
-            environment.say("some nodes did not answer: the list may be incomplete");
+            environment.say("some nodes did not respond; the list may be incomplete");
         }
         return printed;
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tagbahn node}. */
 @Command(
         name = "node",
-        description = "Prints what the asked node says of itself.",
+        description = "Show a node's status.",
         footer = {"", "Example:", "  tagbahn node --registry 10.0.0.1:21300"})
 public final class NodeCommand implements Callable<Integer> {
 
@@ -53,6 +53,6 @@ public final class NodeCommand implements Callable<Integer> {
     }
 
     private static String shown(long count) {
-        return count < 0 ? "withheld: they need a token that may read" : Long.toString(count);
+        return count < 0 ? "hidden (requires a token with the read scope)" : Long.toString(count);
     }
 }

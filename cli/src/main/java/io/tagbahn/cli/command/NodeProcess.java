@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A node in a process of its own: {@code tagbahn serve}, as this distribution or another has it. */
+/** A {@code tagbahn serve} child process, from this distribution or another. */
 public final class NodeProcess {
 
     private static final String READY = "ready ";
@@ -40,16 +40,12 @@ public final class NodeProcess {
         this.process = process;
     }
 
-    /**
-     * Starts it.
-     *
-     * @param order its folder takes its log as well, and that of earlier starts
-     */
+    /** Starts a node from this distribution. Its log is appended to a file in the node's directory. */
     public static NodeProcess start(NodeOrder order, Environment environment) {
         return start(script(), order, environment);
     }
 
-    /** The same of another distribution, by its script. */
+    /** Starts a node with the given launcher script. */
     public static NodeProcess start(Path script, NodeOrder order, Environment environment) {
         String id = order.id();
         List<String> line = new ArrayList<>(order.within());
@@ -83,7 +79,7 @@ public final class NodeProcess {
         }
     }
 
-    /** The script beside the library that this class is in; it becomes the JVM, so that its pid is the node's. */
+    /** Finds this distribution's launcher. It execs the JVM, so its pid is the node's pid. */
     private static Path script() {
         try {
             Path library = Path.of(NodeProcess.class
@@ -95,7 +91,7 @@ public final class NodeProcess {
             Path script = home == null ? library : home.resolveSibling("bin").resolve("tagbahn");
             if (!Files.isExecutable(script)) {
                 throw new UncheckedIOException(new IOException(
-                        "no " + script + ": nodes in processes of their own need the whole distribution"));
+                        "cannot find " + script + "; starting node processes requires the full distribution"));
             }
             return script;
         } catch (URISyntaxException e) {
@@ -103,11 +99,11 @@ public final class NodeProcess {
         }
     }
 
-    /** The script of the distribution in a folder. */
+    /** Finds the launcher of an unpacked distribution. */
     public static Path script(Path distribution) {
         Path script = distribution.resolve("bin").resolve("tagbahn").toAbsolutePath();
         if (!Files.isExecutable(script)) {
-            throw new UsageError(distribution + " is no distribution: there is no " + script);
+            throw new UsageError(distribution + " is not a Tagbahn distribution: cannot find " + script);
         }
         return script;
     }
@@ -134,12 +130,12 @@ public final class NodeProcess {
         return id;
     }
 
-    /** As measurements see it. */
+    /** Returns the handle that benchmarks use. */
     public StartedNode started() {
         return new StartedNode(process, ready);
     }
 
-    /** Where it answers. */
+    /** Returns the Thrift address. The node must be ready. */
     public HostPort address() {
         HostPort known = address;
         if (known == null) {
@@ -148,7 +144,7 @@ public final class NodeProcess {
         return known;
     }
 
-    /** For its data and its log. */
+    /** Returns the directory of the node's data and log. */
     public Path folder() {
         return Objects.requireNonNull(log.getParent());
     }
@@ -165,23 +161,22 @@ public final class NodeProcess {
         return ready.getNow(false);
     }
 
-    /** Completes when the process has ended. */
+    /** Completes when the process exits. */
     CompletableFuture<Process> ended() {
         return process.onExit();
     }
 
-    /** How it ended, for people. */
+    /** Describes how the process exited. */
     public String end() {
-        return "node " + id + " (pid " + process.pid() + ") has ended with exit code " + process.exitValue()
-                + "; its log is " + log;
+        return "node " + id + " (pid " + process.pid() + ") exited with code " + process.exitValue() + "; see " + log;
     }
 
-    /** Ends it at once, without a word to others. */
+    /** Kills the process without letting it leave the cluster. */
     public void kill() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Has it leave its cluster and end; ends it by force where that takes longer. */
+    /** Stops the node gracefully. Kills it and returns false after the timeout. */
     boolean stop(Duration longest) {
         process.destroy();
         try {

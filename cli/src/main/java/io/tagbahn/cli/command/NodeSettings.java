@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a node as they come together: a file, {@code --set}, options; later ones win. */
+/** Builds a node's configuration from a file, {@code --set} and options, in increasing order of precedence. */
 public final class NodeSettings {
 
     static final String DATA_DIRECTORY = "node.data-dir";
@@ -24,9 +24,11 @@ public final class NodeSettings {
     private NodeSettings() {}
 
     /**
-     * @param file of settings, where there is one
-     * @param set texts {@code key=value}
-     * @param options by the key that each stands for
+     * Reads and validates the settings.
+     *
+     * @param file the settings file, if any
+     * @param set {@code key=value} arguments
+     * @param options option values by setting key
      */
     static NodeConfig read(
             @Nullable Path file, List<String> set, Map<String, String> options, Environment environment) {
@@ -37,14 +39,14 @@ public final class NodeSettings {
         for (String setting : set) {
             int equals = setting.indexOf('=');
             if (equals < 1) {
-                throw new UsageError("--set '" + setting + "' is not KEY=VALUE");
+                throw new UsageError("--set expects KEY=VALUE, got '" + setting + "'");
             }
             all.put(
                     setting.substring(0, equals).strip(),
                     setting.substring(equals + 1).strip());
         }
         all.putAll(options);
-        all.values().removeIf(String::isEmpty); // stands for none
+        all.values().removeIf(String::isEmpty); // an empty value selects the default
         NodeConfig config = NodeConfig.parse(all);
         return all.containsKey(DATA_DIRECTORY) ? config : config.withDataDirectory(dataDirectory(config, environment));
     }
@@ -57,13 +59,13 @@ public final class NodeSettings {
         } catch (CharacterCodingException e) {
             throw new UsageError("--config " + file + " is not valid UTF-8");
         } catch (IOException e) {
-            throw new UsageError("--config " + file + " cannot be read: " + e.getMessage());
+            throw new UsageError("cannot read --config " + file + ": " + e.getMessage());
         }
     }
 
     /**
-     * Holds the port, so that nodes of one user that differ in their ports only do not share it, and a node that comes back
-     * at its port is the one that it was.
+     * Returns the default data directory. It includes the port, so that a user's nodes get separate directories and a
+     * node restarted on the same port keeps its identity.
      */
     private static Path dataDirectory(NodeConfig config, Environment environment) {
         int port = config.listen().port();
@@ -73,23 +75,22 @@ public final class NodeSettings {
         Path states = environment
                 .variable("XDG_STATE_HOME")
                 .map(Path::of)
-                .filter(Path::isAbsolute) // others are to be ignored, says the XDG specification
+                .filter(Path::isAbsolute) // the XDG specification says to ignore relative paths
                 .orElseGet(() -> home(environment).resolve(".local").resolve("state"));
         return states.resolve("tagbahn").resolve(Integer.toString(port));
     }
 
-    /** A node at whatever port is free is a new node each time. */
+    /** Creates a temporary directory, for example for a node on an ephemeral port, which has no lasting identity. */
     public static Path fresh() {
         try {
             return Files.createTempDirectory("tagbahn-");
         } catch (IOException e) {
-            throw new UncheckedIOException("no temporary directory: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
         }
     }
 
     private static Path home(Environment environment) {
-        return Path.of(environment
-                .variable("HOME")
-                .orElseThrow(() -> new UsageError("HOME is not set: say where data go, with --data-dir DIR")));
+        return Path.of(
+                environment.variable("HOME").orElseThrow(() -> new UsageError("HOME is not set; pass --data-dir DIR")));
     }
 }

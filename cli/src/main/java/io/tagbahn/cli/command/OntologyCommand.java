@@ -35,20 +35,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tagbahn ontology}: the ontologies under which the registry infers. */
+/** {@code tagbahn ontology}: manages the ontologies that the registry uses for inference. */
 @Command(
         name = "ontology",
-        description = "Puts, gets, lists and removes the ontologies under which the registry infers.",
+        description = "Manage the ontologies that the registry uses for inference.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Example:", "  tagbahn ontology put obras.ttl"})
+        footer = {"", "Example:", "  tagbahn ontology put shop.ttl"})
 public final class OntologyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new UsageError("which? put FILE, get IRI, list, or remove IRI ('tagbahn ontology --help')");
+        throw new UsageError("missing subcommand: put, get, list or remove; run 'tagbahn ontology --help' for usage");
     }
 
-    /** What the subcommands have in common. */
+    /** The options and the connection that all subcommands share. */
     abstract static class Part implements Callable<Integer> {
 
         private final Environment environment;
@@ -94,21 +94,21 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology put}. */
     @Command(
             name = "put",
-            description = "Puts a document into force on all nodes, in place of what there was under its IRI.",
-            footer = {"", "Example:", "  tagbahn ontology put obras.ttl --dry-run"})
+            description = "Upload an ontology to all nodes, replacing any with the same IRI.",
+            footer = {"", "Example:", "  tagbahn ontology put shop.ttl --dry-run"})
     public static final class Put extends Part {
 
-        @Parameters(paramLabel = "FILE", description = "A document: .ttl .nt .rdf .owl .xml .jsonld .json.")
+        @Parameters(paramLabel = "FILE", description = "Upload this file: .ttl .nt .rdf .owl .xml .jsonld .json.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--iri",
                 paramLabel = "I",
-                description =
-                        "Under which it is put, and the base of its relative IRIs. Default: what it calls itself.")
+                description = "Store the ontology under this IRI, and resolve relative IRIs "
+                        + "against it. Default: the IRI that it declares.")
         private @Nullable String iri;
 
-        @Option(names = "--dry-run", description = "Say what would change, and change nothing.")
+        @Option(names = "--dry-run", description = "Show the effect without changing anything.")
         private boolean dryRun;
 
         public Put(Environment environment) {
@@ -132,11 +132,11 @@ public final class OntologyCommand implements Callable<Integer> {
         private void print(OntologyReceipt receipt) {
             OntologyInfo info = receipt.info();
             Output out = environment().out();
-            out.line(info.iri().value() + (dryRun ? ", not put: " : ", in force: ") + info.triples() + " triples, "
+            out.line(info.iri().value() + (dryRun ? ", dry run: " : ", stored: ") + info.triples() + " triples, "
                     + info.concepts() + " concepts, " + info.properties() + " properties");
             receipt.effect().ifPresent(effect -> {
-                out.line(effect.tagsGaining() + " registered tags would answer for more, " + effect.tagsLosing()
-                        + " for less");
+                out.line(effect.tagsGaining() + " registered tags would match more queries, " + effect.tagsLosing()
+                        + " fewer");
                 effect.examples().forEach(example -> out.line("  " + example));
             });
             receipt.warnings().forEach(environment()::say);
@@ -146,11 +146,11 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology get}. */
     @Command(
             name = "get",
-            description = "Prints a document as it was put.",
-            footer = {"", "Example:", "  tagbahn ontology get http://example.org/obras"})
+            description = "Print an ontology as it was uploaded.",
+            footer = {"", "Example:", "  tagbahn ontology get https://shop.example/ns"})
     public static final class Get extends Part {
 
-        @Parameters(paramLabel = "IRI", description = "Under which it was put.")
+        @Parameters(paramLabel = "IRI", description = "Print the ontology with this IRI.")
         private String iri = "";
 
         public Get(Environment environment) {
@@ -172,7 +172,7 @@ public final class OntologyCommand implements Callable<Integer> {
             return ExitCode.DONE;
         }
 
-        /** As text where it is UTF-8; RDF/XML may be in another character set, which only its bytes preserve. */
+        /** Adds the document as text if it is UTF-8, otherwise as Base64: RDF/XML may use another encoding. */
         private static void addDocument(JsonObject json, byte[] document) {
             try {
                 json.addProperty(
@@ -190,7 +190,7 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology list}. */
     @Command(
             name = "list",
-            description = "Prints what is in force.",
+            description = "List the stored ontologies.",
             footer = {"", "Example:", "  tagbahn ontology list --json"})
     public static final class Listed extends Part {
 
@@ -224,11 +224,11 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology remove}. */
     @Command(
             name = "remove",
-            description = "Takes a document out of force on all nodes.",
-            footer = {"", "Example:", "  tagbahn ontology remove http://example.org/obras"})
+            description = "Remove an ontology from all nodes.",
+            footer = {"", "Example:", "  tagbahn ontology remove https://shop.example/ns"})
     public static final class Remove extends Part {
 
-        @Parameters(paramLabel = "IRI", description = "Under which it was put.")
+        @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI.")
         private String iri = "";
 
         public Remove(Environment environment) {

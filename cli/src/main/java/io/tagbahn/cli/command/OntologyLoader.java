@@ -18,7 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Ontologies in files. */
+/** Reads ontologies from files. */
 final class OntologyLoader {
 
     private static final int BYTES_MAX = OntologyLimits.DEFAULT.bytesMax();
@@ -26,9 +26,9 @@ final class OntologyLoader {
     private OntologyLoader() {}
 
     /**
-     * Reads files, each once.
+     * Parses each distinct file.
      *
-     * @throws InvalidArgument naming the file, with line and column where its text is at fault
+     * @throws InvalidArgument with the file name and, for a syntax error, the line and column
      */
     static List<Ontology> read(List<Path> files) {
         return new LinkedHashSet<>(files.stream()
@@ -38,7 +38,7 @@ final class OntologyLoader {
     }
 
     private static Ontology read(Path file) {
-        format(file); // before it is read, so that what has no known ending is not taken for missing
+        format(file); // report an unknown extension before a missing file
         return parse(file, bytes(file));
     }
 
@@ -50,7 +50,7 @@ final class OntologyLoader {
         }
     }
 
-    /** The bytes of a file, up to what a registry would take. */
+    /** Reads a file, up to the registry's default size limit. */
     static byte[] bytes(Path file) {
         try (InputStream document = Files.newInputStream(file)) {
             byte[] bytes = document.readNBytes(BYTES_MAX + 1);
@@ -61,22 +61,22 @@ final class OntologyLoader {
         } catch (NoSuchFileException e) {
             throw new InvalidArgument("FILE", "no such file: " + file);
         } catch (IOException e) {
-            throw new InvalidArgument("FILE", "cannot be read: " + file + ": " + e.getMessage());
+            throw new InvalidArgument("FILE", "cannot read " + file + ": " + e.getMessage());
         }
     }
 
     static RdfFormat format(Path file) {
         return RdfFormat.ofFileName(file.toString())
-                .orElseThrow(() -> new InvalidArgument(
-                        "FILE", "the ending of " + file + " tells no format; known are " + endings()));
+                .orElseThrow(() ->
+                        new InvalidArgument("FILE", "unknown file extension of " + file + "; use one of " + endings()));
     }
 
-    /** The one IRI that a document declares as an ontology. */
+    /** Returns the IRI of the single ontology that a document declares. */
     static Iri nameOf(Path file, byte[] document) {
         List<String> names = parse(file, document).names();
         if (names.size() != 1) {
             throw new UsageError(file + " declares " + (names.isEmpty() ? "no ontology" : names.size() + " ontologies")
-                    + ": say under which IRI to put it, --iri I");
+                    + "; choose an IRI with --iri");
         }
         return new Iri(names.get(0));
     }

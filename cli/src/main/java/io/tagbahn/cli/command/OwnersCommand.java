@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tagbahn owners}. */
 @Command(
         name = "owners",
-        description = "Prints the ids of the nodes that are responsible for a tag, first owner first.",
-        footer = {"", "Example:", "  tagbahn owners :Livro --prefix =http://example.org/obras#"})
+        description = "List the nodes that own a tag, first owner first.",
+        footer = {"", "Example:", "  tagbahn owners :Payment --prefix '=https://shop.example/ns#'"})
 public final class OwnersCommand implements Callable<Integer> {
 
     private final Environment environment;
@@ -31,7 +31,7 @@ public final class OwnersCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Parameters(paramLabel = "TAG", description = "An IRI, a statement, or a name.")
+    @Parameters(paramLabel = "TAG", description = "Look up this IRI, statement or name.")
     private String tag = "";
 
     public OwnersCommand(Environment environment) {

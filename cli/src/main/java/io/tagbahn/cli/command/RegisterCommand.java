@@ -46,28 +46,31 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn register}. */
 @Command(
         name = "register",
-        description = "Registers an instance under its name and all tags, and keeps it registered until interrupted"
-                + " (SIGINT, SIGTERM), then deregisters it.",
+        description = {
+            "Register an instance and keep its lease alive.",
+            "",
+            "Runs until SIGINT or SIGTERM, then deregisters the instance."
+        },
         footer = {
             "",
-            "Exits with 2 where another process registers the same id: that one has taken its place.",
+            "Exits with 2 if another process takes over the same id.",
             "",
             "Example:",
-            "  tagbahn register --name books --address 10.0.0.5:8080 \\",
-            "      --tag ':Livro :temUmGenero :Terror' --prefix =http://example.org/obras#"
+            "  tagbahn register --name payments --address 10.0.0.5:8080 \\",
+            "      --tag :CardPayment --prefix '=https://shop.example/ns#'"
         })
 public final class RegisterCommand implements Callable<Integer> {
 
     private static final Duration LEASE_MIN = Duration.ofSeconds(1);
     private static final Duration LEASE_MAX = Duration.ofHours(24);
 
-    /** Tags in one call; with the longest tags allowed, some calls are smaller, see {@link #PART_CHARS_MAX}. */
+    /** Tags per request. Long tags reach {@link #PART_CHARS_MAX} first. */
     private static final int PART_TAGS_MAX = 10_000;
 
-    /** A frame holds 16384000 bytes, and a char takes at most three. */
+    /** A frame holds 16384000 bytes, and a char takes at most three in UTF-8. */
     private static final int PART_CHARS_MAX = 4_000_000;
 
-    /** Whoever stops the command does not wait longer, whatever the registry does. */
+    /** Limits how long an unresponsive registry can delay the exit. */
     private static final Duration DEREGISTER_MAX = Duration.ofSeconds(4);
 
     private final Environment environment;
@@ -81,48 +84,50 @@ public final class RegisterCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--name", required = true, paramLabel = "N", description = "The service's name.")
+    @Option(names = "--name", required = true, paramLabel = "N", description = "Register under this service name.")
     private String name = "";
 
     @Option(
             names = "--address",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "Where callers reach the instance.")
+            description = "Advertise this address to callers.")
     private @Nullable HostPort address;
 
-    @Option(names = "--id", paramLabel = "ID", description = "Unique in the registry. Default: N/HOST:PORT.")
+    @Option(names = "--id", paramLabel = "ID", description = "Use this unique instance id. Default: NAME/HOST:PORT.")
     private @Nullable String id;
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "An IRI, a statement, or a name. Repeatable.")
+    @Option(names = "--tag", paramLabel = "TAG", description = "Add a tag: an IRI, a statement or a name. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
     @Option(
             names = "--tags-file",
             paramLabel = "FILE",
-            description = "Further tags, one a line, or N-Triples; - for standard input.")
+            description = "Add the tags in this file, one per line or as N-Triples. - reads standard input.")
     private @Nullable String tagsFile;
 
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "How long the registration lives when this process no longer renews it; 1s to 24h."
-                    + " Default: 30s.")
+            description = "Expire the registration this long after its last renewal, 1s to 24h. Default: 30s.")
     private Duration ttl = Duration.ofSeconds(30);
 
-    @Option(names = "--zone", paramLabel = "Z", description = "The zone that the instance runs in.")
+    @Option(names = "--zone", paramLabel = "Z", description = "Set the instance's zone.")
     private @Nullable String zone;
 
-    @Option(names = "--node", paramLabel = "N", description = "The machine that the instance runs on.")
+    @Option(names = "--node", paramLabel = "N", description = "Set the instance's machine.")
     private @Nullable String node;
 
-    @Option(names = "--region", paramLabel = "R", description = "The region that the zone belongs to.")
+    @Option(names = "--region", paramLabel = "R", description = "Set the instance's region.")
     private @Nullable String region;
 
-    @Option(names = "--weight", paramLabel = "W", description = "Its share of the traffic, 0..65535. Default: 100.")
+    @Option(
+            names = "--weight",
+            paramLabel = "W",
+            description = "Set the relative share of traffic, 0 to 65535. Default: 100.")
     private int weight = Instance.WEIGHT_DEFAULT;
 
-    @Option(names = "--meta", paramLabel = "K=V", description = "Free text for callers, by key. Repeatable.")
+    @Option(names = "--meta", paramLabel = "K=V", description = "Add metadata for callers. Repeatable.")
     private List<String> metadata = new ArrayList<>();
 
     @Mixin
@@ -130,7 +135,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
     @Option(
             names = "--once",
-            description = "Leave after registering; the registration lapses after --ttl unless someone renews it.")
+            description = "Exit after registering. The registration expires after --ttl unless it is renewed.")
     private boolean once;
 
     public RegisterCommand(Environment environment) {
@@ -140,7 +145,7 @@ public final class RegisterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (ttl.compareTo(LEASE_MIN) < 0 || ttl.compareTo(LEASE_MAX) > 0) {
-            throw new InvalidArgument("--ttl", "not within 1s..24h");
+            throw new InvalidArgument("--ttl", "must be between 1s and 24h, got " + ttl.toMillis() + "ms");
         }
         Instance instance = instance();
         List<Tag> all = allTags();
@@ -153,7 +158,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private Instance instance() {
         HostPort reached = Optional.ofNullable(address)
-                .orElseThrow(() -> new InvalidArgument("--address", "missing: give HOST:PORT"));
+                .orElseThrow(() -> new InvalidArgument("--address", "is required; pass HOST:PORT"));
         Instance instance = Instance.of(new ServiceName(name), reached)
                 .withLocality(
                         new Locality(Optional.ofNullable(node), Optional.ofNullable(zone), Optional.ofNullable(region)))
@@ -168,7 +173,7 @@ public final class RegisterCommand implements Callable<Integer> {
         for (String entry : metadata) {
             int equals = entry.indexOf('=');
             if (equals < 1) {
-                throw new InvalidArgument("--meta", "'" + entry + "' is not KEY=VALUE");
+                throw new InvalidArgument("--meta", "expected KEY=VALUE, got '" + entry + "'");
             }
             byKey.put(entry.substring(0, equals), entry.substring(equals + 1));
         }
@@ -203,7 +208,7 @@ public final class RegisterCommand implements Callable<Integer> {
         return new RegisterRequest(instance, part, Optional.of(ttl), mode, generation);
     }
 
-    /** The tags in parts that fit into a call; one part at least. */
+    /** Splits the tags into batches that each fit in one request. Returns at least one batch. */
     private static List<List<Tag>> parts(List<Tag> all) {
         List<List<Tag>> parts = new ArrayList<>();
         List<Tag> part = new ArrayList<>();
@@ -230,12 +235,12 @@ public final class RegisterCommand implements Callable<Integer> {
                 client.registerAsync(instance, all, fate).toCompletableFuture();
         environment.stop().awaitOr(registering);
         if (environment.stop().isRaised() && !registering.isDone()) {
-            return ExitCode.DONE; // closing the client keeps out what may still be on its way
+            return ExitCode.DONE; // closing the client cancels the pending registration
         }
         Registration registration = joined(registering);
         LeaseGrant grant = registration.grant().orElseThrow();
         print(grant, all.size(), start, grant.warnings());
-        environment.say("registered; interrupt to deregister (Ctrl-C)");
+        environment.say("registered; press Ctrl-C to deregister");
         environment.stop().awaitOr(fate.ended);
         if (!environment.stop().isRaised()) {
             throw joined(fate.ended);
@@ -251,8 +256,8 @@ public final class RegisterCommand implements Callable<Integer> {
                     .orTimeout(DEREGISTER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            environment.say("the registry could not be told; the lease of " + registration.id()
-                    + " lapses by itself within " + ttl.toSeconds() + " s");
+            environment.say("could not deregister; the lease of " + registration.id() + " expires within "
+                    + ttl.toSeconds() + " s");
             return ExitCode.UNAVAILABLE;
         }
         environment.say("deregistered " + registration.id());
@@ -287,7 +292,7 @@ public final class RegisterCommand implements Callable<Integer> {
         }
     }
 
-    /** How the registration fares: told to people, and its end, if it comes by itself. */
+    /** Prints registration events, and completes {@code ended} if the registration fails permanently. */
     private static final class Fate implements RegistrationListener {
 
         private final Environment environment;
@@ -299,7 +304,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
         @Override
         public void onLost(Registration registration) {
-            environment.say("lost: the registry no longer knows " + registration.id() + "; registering it again ...");
+            environment.say("lost: the registry no longer has " + registration.id() + "; registering it again");
         }
 
         @Override
@@ -309,8 +314,7 @@ public final class RegisterCommand implements Callable<Integer> {
 
         @Override
         public void onSuperseded(Registration registration) {
-            ended.complete(new StaleGeneration(
-                    "superseded: another process has registered " + registration.id() + " and taken its place", 0));
+            ended.complete(new StaleGeneration("superseded: another process has registered " + registration.id(), 0));
         }
 
         @Override

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which nodes to ask, and how long to wait for them. */
+/** The options for connecting to the registry. */
 public final class RegistryOptions {
 
-    /** Names the nodes where no option does. */
+    /** The environment variable that lists the nodes if {@code --registry} is absent. */
     public static final String VARIABLE = "TAGBAHN_REGISTRY";
 
     /**
-     * Longer than the client library's: it holds the first call of a process, which loads the classes that calls need, on
-     * a machine that may be busy.
+     * Longer than the client library's default, because the first request of a process also loads classes, possibly on
+     * a busy machine.
      */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
@@ -33,35 +33,35 @@ public final class RegistryOptions {
             names = "--registry",
             paramLabel = "HOST:PORT",
             split = ",",
-            description = "Nodes to ask, separated by commas. Default: the environment variable TAGBAHN_REGISTRY,"
-                    + " otherwise 127.0.0.1:21300.")
+            description = "Connect to these nodes (comma-separated). Default: TAGBAHN_REGISTRY, or 127.0.0.1:21300.")
     private List<HostPort> registries = new ArrayList<>();
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "Bounds a call, such as 500ms or 5s. Default: 5s for what reads, 10s for what writes.")
+            description = "Limit each request to this time, such as 500ms. Default: 5s for reads, 10s for writes.")
     private @Nullable Duration timeout;
 
     @Mixin
     private AccessOptions access = new AccessOptions();
 
-    /** A client of the nodes that these options name. */
     RegistryClient connect(Environment environment) {
         return RegistryClient.connect(apply(environment));
     }
 
-    /** What bounds a call, where that was said. */
+    /** Returns the validated {@code --timeout}, if given. */
     Optional<Duration> timeout() {
         Optional<Duration> bound = Optional.ofNullable(timeout);
         if (bound.filter(chosen -> chosen.compareTo(TIMEOUT_MIN) < 0 || chosen.compareTo(TIMEOUT_MAX) > 0)
                 .isPresent()) {
-            throw new InvalidArgument("--timeout", "not within 1ms..10m");
+            throw new InvalidArgument(
+                    "--timeout",
+                    "must be between 1ms and 10m, got " + bound.orElseThrow().toMillis() + "ms");
         }
         return bound;
     }
 
-    /** The client's configuration that these options make, other things left as they are. */
+    /** Returns the client configuration for these options. */
     RegistryClientConfig apply(Environment environment) {
         RegistryClientConfig config = access.apply(configOf(nodes(environment)), environment);
         Optional<Duration> bound = timeout();
@@ -73,7 +73,7 @@ public final class RegistryOptions {
                 .withInference(config.inference().withTimeout(chosen));
     }
 
-    /** How commands ask, unless they are told otherwise. */
+    /** Returns the default client configuration of commands. */
     static RegistryClientConfig configOf(List<HostPort> nodes) {
         RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries(nodes);
         return config.withCall(config.call().withReadTimeout(READ_TIMEOUT));

@@ -21,13 +21,16 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn serve}. */
 @Command(
         name = "serve",
-        description = "Runs one node of the registry until SIGTERM or SIGINT, which ends it in order. Prints a line"
-                + " 'ready HOST:PORT' when it answers.",
+        description = {
+            "Run a registry node.",
+            "",
+            "Prints 'ready HOST:PORT' when it serves requests. SIGTERM or SIGINT shuts it down gracefully."
+        },
         footer = {
             "",
-            "Settings are listed in docs/configuration.md. Options win over --set, --set over the file.",
-            "Exits with 2 where a setting is not legal, with 3 where the port or the data directory",
-            "cannot be had.",
+            "docs/configuration.md lists the settings. Options override --set, which overrides the file.",
+            "Exits with 2 if a setting is invalid, and with 3 if the port or the data directory is",
+            "unavailable.",
             "",
             "Examples:",
             "  tagbahn serve --listen 0.0.0.0:21300 --set tls.cert=node.pem --set tls.key=node.key",
@@ -43,55 +46,54 @@ public final class ServeCommand implements Callable<Integer> {
             names = "--id",
             paramLabel = "ID",
             description =
-                    "Name of the node, unique in its cluster. Default: chosen at the first start and kept in the data"
-                            + " directory.")
+                    "Use this unique node id. Default: generated at first start and stored in the data directory.")
     private @Nullable String id;
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "Where the node listens; port 0 takes a free one. Default: 127.0.0.1:21300.")
+            description = "Listen on this address; port 0 picks a free port. Default: 127.0.0.1:21300.")
     private @Nullable String listen;
 
     @Option(
             names = "--advertise",
             paramLabel = "HOST:PORT",
-            description = "Where others reach the node. Default: where it listens.")
+            description = "Advertise this address to others. Default: the listen address.")
     private @Nullable String advertise;
 
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
-            description = "Public address of any other node of the cluster to join. Repeatable. Default: none, and the"
-                    + " node is the first of a cluster, or finds the one that it was in.")
+            description = "Join the cluster of the node at this Thrift address. Repeatable. Default: "
+                    + "rejoin the previous cluster, or start a new one.")
     private List<HostPort> seeds = new ArrayList<>();
 
     @Option(
             names = "--replicas",
             paramLabel = "K",
-            description =
-                    "Nodes that hold each entry, where the cluster has as many; the same on all nodes. Default: 3.")
+            description = "Store each entry on this many nodes. Must be the same on all nodes. Default: 3.")
     private @Nullable String replicas;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "For what outlives the process. Default: tagbahn/PORT in $XDG_STATE_HOME, or in"
-                    + " ~/.local/state.")
+            description = "Keep persistent state in DIR. Default: tagbahn/PORT in $XDG_STATE_HOME or ~/.local/state.")
     private @Nullable String dataDirectory;
 
     @Option(
             names = "--keys",
             paramLabel = "DIR",
-            description =
-                    "Keys by which nodes know each other and talk encrypted (see 'tagbahn keys'). Default: none, which"
-                            + " suits the loopback only.")
+            description = "Secure traffic between nodes with these keys (see 'tagbahn keys'). "
+                    + "Default: none, which is safe only on loopback.")
     private @Nullable String keys;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings, one key=value a line.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Read settings from this file, one key=value per line.")
     private @Nullable Path file;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One setting. Repeatable.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set one setting. Repeatable.")
     private List<String> settings = new ArrayList<>();
 
     public ServeCommand(Environment environment) {
@@ -103,7 +105,7 @@ public final class ServeCommand implements Callable<Integer> {
         NodeConfig config = NodeSettings.read(file, settings, options(), environment);
         environment.stop().heed();
         try (Node node = Node.start(config)) {
-            // One that joins others answers once it holds what it owns.
+            // A joining node becomes ready when its state transfer is complete.
             while (!node.status().ready()) {
                 if (environment.stop().await(READY_POLL)) {
                     return ExitCode.DONE;

@@ -17,13 +17,16 @@ import picocli.CommandLine.Parameters;
 /** {@code tagbahn set-status}. */
 @Command(
         name = "set-status",
-        description =
-                "An operator's word on an instance: it stands over what the instance says of itself, also when that"
-                        + " registers again. Instances that are not up are not handed out.",
+        description = {
+            "Override an instance's status.",
+            "",
+            "The override takes precedence over the instance's own status and survives "
+                    + "re-registration; 'up' clears it. Lookups return only instances that are up."
+        },
         footer = {"", "Example:", "  tagbahn set-status --id books/10.0.0.5:8080 draining --reason 'kernel update'"})
 public final class SetStatusCommand implements Callable<Integer> {
 
-    /** The statuses as they are typed. */
+    /** The statuses that the command accepts. */
     public enum Status {
         UP("up", InstanceStatus.UP),
         DRAINING("draining", InstanceStatus.DRAINING),
@@ -48,13 +51,13 @@ public final class SetStatusCommand implements Callable<Integer> {
     @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "The instance.")
+    @Option(names = "--id", required = true, paramLabel = "ID", description = "Override the instance with this id.")
     private String id = "";
 
-    @Option(names = "--reason", paramLabel = "R", description = "Why, for other people.")
+    @Option(names = "--reason", paramLabel = "R", description = "Record a reason for other operators.")
     private @Nullable String reason;
 
-    @Parameters(paramLabel = "STATUS", description = "One of ${COMPLETION-CANDIDATES}.")
+    @Parameters(paramLabel = "STATUS", description = "Set this status: ${COMPLETION-CANDIDATES}.")
     private Status status = Status.UP;
 
     public SetStatusCommand(Environment environment) {

@@ -46,14 +46,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tagbahn token}: what callers show so that the registry lets them. */
+/** {@code tagbahn token}: manages access tokens. */
 @Command(
         name = "token",
-        description = "Makes, lists and revokes tokens, by which the registry knows what a caller may do.",
+        description = "Create, list and revoke access tokens.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "docs/security.md tells about scopes and limits.",
+            "docs/security.md explains scopes and limits.",
             "",
             "Example:",
             "  tagbahn token bootstrap --out operator"
@@ -62,7 +62,8 @@ public final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new UsageError("which? bootstrap, create, list, or revoke ID ('tagbahn token --help')");
+        throw new UsageError(
+                "missing subcommand: bootstrap, create, list or revoke; run 'tagbahn token --help' for usage");
     }
 
     private static JsonObject json(TokenInfo info) {
@@ -86,15 +87,13 @@ public final class TokenCommand implements Callable<Integer> {
         return json;
     }
 
-    /** Where a new token goes. */
+    /** Prints a new token or writes it to a file. */
     static final class Destination {
 
         @Option(
                 names = "--out",
                 paramLabel = "FILE",
-                description =
-                        "Write the token there, for its owner alone, instead of printing it. There must be no such"
-                                + " file.")
+                description = "Write the token to this new file, readable only by its owner, instead of printing it.")
         private @Nullable Path file;
 
         @Mixin
@@ -128,17 +127,17 @@ public final class TokenCommand implements Callable<Integer> {
                 }
                 Files.writeString(out, token + "\n", StandardCharsets.UTF_8);
             } catch (FileAlreadyExistsException e) {
-                throw new UsageError("--out " + out + ": there is such a file");
+                throw new UsageError("--out " + out + ": file already exists");
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot write " + out + ": " + e.getMessage(), e);
             }
         }
 
-        /** Before anything is made that would get lost. */
+        /** Fails before a token is created that could not be saved. */
         void check() {
             Path out = file;
             if (out != null && Files.exists(out)) {
-                throw new UsageError("--out " + out + ": there is such a file");
+                throw new UsageError("--out " + out + ": file already exists");
             }
         }
     }
@@ -147,11 +146,10 @@ public final class TokenCommand implements Callable<Integer> {
     @Command(
             name = "bootstrap",
             description = {
-                "Makes a token that may do everything, for the first operator of a cluster, and hands it to the node that"
-                        + " runs, or will run, on a data directory of this machine.",
+                "Create a cluster's first token, with all scopes.",
                 "",
-                "It needs no token: it is for whoever may write to that directory. The node takes it in within a second,"
-                        + " or when it starts, and tells the others."
+                "Requires write access to a local node's data directory instead of a token. The node "
+                        + "imports and replicates the token within a second, or when it next starts."
             },
             footer = {"", "Example:", "  tagbahn token bootstrap --data-dir /var/lib/tagbahn --out operator"})
     public static final class Bootstrap implements Callable<Integer> {
@@ -161,16 +159,19 @@ public final class TokenCommand implements Callable<Integer> {
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description = "Of any node of the cluster. Default: as 'tagbahn serve' has it.")
+                description = "Use the node with this data directory. Default: the same as 'tagbahn serve'.")
         private @Nullable String dataDirectory;
 
-        @Option(names = "--config", paramLabel = "FILE", description = "The node's settings, which name its directory.")
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                description = "Take the data directory from this settings file.")
         private @Nullable Path config;
 
         @Option(
                 names = "--ttl",
                 paramLabel = "DURATION",
-                description = "How long it holds. Default: until it is revoked.")
+                description = "Expire the token after this time. Default: never.")
         private @Nullable Duration ttl;
 
         @Mixin
@@ -193,11 +194,11 @@ public final class TokenCommand implements Callable<Integer> {
                 TokenInbox.of(node.dataDirectory()).put(made.token());
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot hand a token to the node on " + node.dataDirectory() + ": " + e, e);
+                        "cannot write the token to data directory " + node.dataDirectory() + ": " + e, e);
             }
             destination.tell(made.told(List.of()), environment);
-            environment.say("it holds within a second where a node runs on " + node.dataDirectory()
-                    + ", otherwise when one starts there");
+            environment.say("the token becomes valid within a second if a node is running on " + node.dataDirectory()
+                    + ", otherwise when one starts");
             return ExitCode.DONE;
         }
     }
@@ -206,10 +207,10 @@ public final class TokenCommand implements Callable<Integer> {
     @Command(
             name = "create",
             description = {
-                "Makes a token, prints it, and keeps nothing but its hash: it can't be shown again.",
+                "Create a token and print it once.",
                 "",
-                "Limits of one kind are alternatives. Names are limited where names are given, tags where tag prefixes or"
-                        + " concepts are given."
+                "The registry stores only its hash. --name and --name-prefix restrict service names; "
+                        + "--tag-prefix and --concept restrict tags. One matching limit of each kind is enough."
             },
             footer = {
                 "",
@@ -226,40 +227,37 @@ public final class TokenCommand implements Callable<Integer> {
                 paramLabel = "SCOPE",
                 split = ",",
                 required = true,
-                description = "read, register, operate, ontology; several with commas between.")
+                description = "Grant these scopes (comma-separated): read, register, operate, ontology.")
         private List<String> scopes = new ArrayList<>();
 
-        @Option(
-                names = "--name",
-                paramLabel = "NAME",
-                description = "A service name that it is limited to. Repeatable.")
+        @Option(names = "--name", paramLabel = "NAME", description = "Allow this service name. Repeatable.")
         private List<String> names = new ArrayList<>();
 
         @Option(
                 names = "--name-prefix",
                 paramLabel = "PREFIX",
-                description = "A beginning of service names that it is limited to. Repeatable.")
+                description = "Allow service names with this prefix. Repeatable.")
         private List<String> namePrefixes = new ArrayList<>();
 
         @Option(
                 names = "--tag-prefix",
                 paramLabel = "PREFIX",
-                description = "A beginning of tags that it is limited to; of a statement, of its subject. Repeatable.")
+                description = "Allow tags with this prefix, and statements whose subject has it. Repeatable.")
         private List<String> tagPrefixes = new ArrayList<>();
 
         @Option(
                 names = "--concept",
                 paramLabel = "IRI",
-                description = "A concept that it is limited to, with all that lies under it. Repeatable.")
+                description = "Allow this concept and all narrower ones. Repeatable.")
         private List<String> concepts = new ArrayList<>();
 
         @Option(
                 names = "--ttl",
                 paramLabel = "DURATION",
-                description = "How long it holds. Default: until it is revoked.")
+                description = "Expire the token after this time. Default: never.")
         private @Nullable Duration ttl;
 
-        @Option(names = "--note", paramLabel = "TEXT", description = "What it is for.")
+        @Option(names = "--note", paramLabel = "TEXT", description = "Describe the token's purpose.")
         private @Nullable String note;
 
         @Mixin
@@ -296,7 +294,8 @@ public final class TokenCommand implements Callable<Integer> {
                 try {
                     all.add(Scope.valueOf(text.strip().toUpperCase(Locale.ROOT)));
                 } catch (IllegalArgumentException e) {
-                    throw new UsageError("--scope '" + text + "': read, register, operate and ontology are legal");
+                    throw new UsageError(
+                            "--scope must be one of read, register, operate, ontology, got '" + text + "'");
                 }
             }
             return all;
@@ -306,9 +305,7 @@ public final class TokenCommand implements Callable<Integer> {
     /** {@code tagbahn token list}. */
     @Command(
             name = "list",
-            description =
-                    "Prints the tokens that are known, without their secrets; those that were revoked or ended lately"
-                            + " among them.",
+            description = "List tokens without their secrets, including recently revoked or expired ones.",
             footer = {"", "Example:", "  tagbahn token list --json"})
     public static final class Listed implements Callable<Integer> {
 
@@ -346,7 +343,7 @@ public final class TokenCommand implements Callable<Integer> {
             String state = info.revoked()
                     .map(at -> "revoked " + at)
                     .or(() -> info.expires().map(at -> "until " + at))
-                    .orElse("holds");
+                    .orElse("active");
             return List.of(
                     info.id(),
                     info.scopes().stream().map(Scope::toString).collect(Collectors.joining(",")),
@@ -369,13 +366,15 @@ public final class TokenCommand implements Callable<Integer> {
     /** {@code tagbahn token revoke}. */
     @Command(
             name = "revoke",
-            description = "Revokes a token: nodes refuse it within a second or so.",
+            description = "Revoke a token on all nodes, within about a second.",
             footer = {"", "Example:", "  tagbahn token revoke k3v7q2mwab"})
     public static final class Revoke implements Callable<Integer> {
 
         private final Environment environment;
 
-        @Parameters(paramLabel = "ID", description = "The token's id, as 'token list' prints it; or the token itself.")
+        @Parameters(
+                paramLabel = "ID",
+                description = "Revoke this token: an id from 'tagbahn token list', or the token itself.")
         private String id = "";
 
         @Mixin
@@ -406,7 +405,7 @@ public final class TokenCommand implements Callable<Integer> {
                 environment.out().line(revoked + ", revoked");
             }
             if (!missing.isEmpty()) {
-                environment.say("these nodes could not be told at once, and refuse it when they have heard of it: "
+                environment.say("these nodes were unreachable and will reject the token once they catch up: "
                         + String.join(", ", missing));
             }
             return ExitCode.DONE;

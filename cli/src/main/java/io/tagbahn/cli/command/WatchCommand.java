@@ -37,13 +37,13 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn watch}. */
 @Command(
         name = "watch",
-        description = "Prints who is found now, and again whenever that changes, until interrupted.",
-        footer = {"", "Example:", "  tagbahn watch --concept :Obra --prefix =http://example.org/obras#"})
+        description = "Print the result of a lookup whenever it changes.",
+        footer = {"", "Example:", "  tagbahn watch --concept :Payment --prefix '=https://shop.example/ns#'"})
 public final class WatchCommand implements Callable<Integer> {
 
     private static final Duration LOOK = Duration.ofMillis(50);
 
-    /** Answers that were not printed yet: one of each watch is on its way at a time. */
+    /** Bounds the queue of unprinted results. Each watch delivers one result at a time. */
     private static final int WAITING_MAX = 1_000;
 
     private final Environment environment;
@@ -57,36 +57,42 @@ public final class WatchCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "A tag or name as it is spelt. Repeatable.")
+    @Option(names = "--tag", paramLabel = "TAG", description = "Watch this exact tag or service name. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--concept", paramLabel = "IRI", description = "A concept, as in discover.")
+    @Option(names = "--concept", paramLabel = "IRI", description = "Watch this concept, as in discover.")
     private @Nullable String concept;
 
-    @Option(names = "--statement", paramLabel = "S", description = "A statement, as in discover.")
+    @Option(names = "--statement", paramLabel = "S", description = "Watch this statement, as in discover.")
     private @Nullable String statement;
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "specialise (default), cover or any, as in discover.")
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "Match as in discover: specialise (default), cover or any.")
     private DiscoverCommand.Mode mode = DiscoverCommand.Mode.SPECIALISE;
 
-    @Option(names = "--explain", description = "Tell the axioms that led to each tag.")
+    @Option(names = "--explain", description = "Show the axioms that make each tag match.")
     private boolean explain;
 
-    @Option(names = "--changes", paramLabel = "N", description = "End after so many answers. Default: never.")
+    @Option(
+            names = "--changes",
+            paramLabel = "N",
+            description = "Exit after this many results. Default: run until interrupted.")
     private @Nullable Long changes;
 
     public WatchCommand(Environment environment) {
         this.environment = environment;
     }
 
-    /** Something to print, or why there is nothing at the moment. */
+    /** A result or an error from a watch. */
     private record Event(String target, Optional<DiscoveryReport> found, Optional<RegistryException> error) {}
 
     @Override
     public Integer call() {
         long left = Optional.ofNullable(changes).orElse(Long.MAX_VALUE);
         if (left < 1) {
-            throw new InvalidArgument("--changes", left + " is not within 1.." + Long.MAX_VALUE);
+            throw new InvalidArgument("--changes", "must be at least 1, got " + left);
         }
         TermExpander terms = termOptions.terms();
         List<String> spelt = tags.stream()
@@ -95,12 +101,12 @@ public final class WatchCommand implements Callable<Integer> {
                 .toList();
         List<MatchQuery> queries = queries(terms);
         if (spelt.isEmpty() && queries.isEmpty()) {
-            throw new UsageError("nothing to watch: give --tag, --concept or --statement");
+            throw new UsageError("nothing to watch; pass --tag, --concept or --statement");
         }
         environment.stop().heed();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
         try (RegistryClient client = registry.connect(environment)) {
-            client.status(); // an address where nobody answers is told at once
+            client.status(); // fail fast if no node is reachable
             List<Watch> watches = watches(client, spelt, queries, events);
             try {
                 print(events, terms, left);
@@ -163,7 +169,7 @@ public final class WatchCommand implements Callable<Integer> {
         return watches;
     }
 
-    /** Hands answers over to the thread that prints. */
+    /** Passes results to the printing thread. */
     private abstract static class Queued<A> implements WatchListener<A> {
         private final String target;
         private final BlockingQueue<Event> events;
@@ -187,7 +193,7 @@ public final class WatchCommand implements Callable<Integer> {
 
         private void put(Event event) {
             try {
-                events.put(event); // a reader that is slow holds up nobody else: newer answers replace what waits
+                events.put(event); // blocking is safe: the client replaces undelivered results with newer ones
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -204,7 +210,7 @@ public final class WatchCommand implements Callable<Integer> {
             if (event.get().error().isPresent()) {
                 RegistryException error = event.get().error().get();
                 if (error instanceof InvalidArgument || error instanceof Unauthorized) {
-                    throw error; // nothing would come of waiting
+                    throw error; // retrying cannot help
                 }
                 environment.say(Failure.of(error).message());
                 continue;

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a command has around it.
+ * The process environment of a command. Tests substitute their own.
  *
  * @param in standard input
- * @param out standard output: what was asked for, nothing else
- * @param err standard error: progress, warnings, errors
- * @param variables of the process
- * @param nanos a clock that only ever goes forward
- * @param stop raised when the command is to end
+ * @param out standard output, for results only
+ * @param err standard error, for progress, warnings and errors
+ * @param variables environment variables
+ * @param nanos a monotonic clock
+ * @param stop raised when the command should stop
  */
 public record Environment(
         InputStream in,
@@ -25,12 +25,12 @@ public record Environment(
         LongSupplier nanos,
         StopSignal stop) {
 
-    /** The variable, where it is set and not empty. */
+    /** Returns an environment variable, or empty if it is unset or empty. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** Tells people what is going on, besides the answer. */
+    /** Prints a status line or warning to standard error. */
     public void say(String message) {
         err.println("tagbahn: " + message);
     }

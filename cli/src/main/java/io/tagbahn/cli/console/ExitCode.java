@@ -5,11 +5,11 @@ package io.tagbahn.cli.console;
 public final class ExitCode {
 
     public static final int DONE = 0;
-    /** The question was answered: there is nothing. */
+    /** The query succeeded and found nothing. */
     public static final int NOTHING_FOUND = 1;
-    /** Wrong usage, or input that was refused. */
+    /** Invalid usage, or input that the registry rejected. */
     public static final int USAGE = 2;
-    /** The registry is not reachable or not ready, or something outside the command failed. */
+    /** The registry is unreachable or not ready, or an I/O operation failed. */
     public static final int UNAVAILABLE = 3;
 
     private ExitCode() {}

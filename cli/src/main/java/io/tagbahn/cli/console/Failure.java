@@ -20,9 +20,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * What a command says where it cannot do what it was asked for: here, and only here, are errors mapped to exit codes.
+ * An error as the user sees it. This is the only place that maps exceptions to exit codes.
  *
- * @param hint what to do about it
+ * @param hint what to do next
  */
 public record Failure(int exitCode, String message, Optional<String> hint) {
 
@@ -39,7 +39,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
             return new Failure(
                     ExitCode.USAGE,
                     message,
-                    Optional.of("another process has registered this instance since; give this one another --id"));
+                    Optional.of("another process has registered this instance; use a different --id"));
         }
         if (error instanceof Unauthorized unauthorized) {
             return new Failure(
@@ -47,9 +47,10 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                     message,
                     Optional.of(
                             switch (unauthorized.reason()) {
-                                case NO_TOKEN -> "show one with --token-file FILE, or in the variable TAGBAHN_TOKEN";
-                                case BAD_TOKEN -> "'tagbahn token list', with another one, tells which are known";
-                                case NOT_ALLOWED -> "ask an operator of the registry for one that may";
+                                case NO_TOKEN -> "pass a token with --token-file FILE or set TAGBAHN_TOKEN";
+                                case BAD_TOKEN ->
+                                    "run 'tagbahn token list' with a valid token to see which tokens exist";
+                                case NOT_ALLOWED -> "ask an operator of the registry for a token with that permission";
                             }));
         }
         if (error instanceof NotFound || error instanceof NoPeersAvailable) {
@@ -64,22 +65,21 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                     ExitCode.UNAVAILABLE,
                     message,
                     Optional.of(
-                            "--tls-ca FILE names the authority of the nodes' certificate, which has to be for the host"
-                                    + " that --registry names; a plain port goes without --tls"));
+                            "pass the CA of the node's certificate with --tls-ca FILE and check that the certificate "
+                                    + "matches the --registry host; omit --tls if the port is unencrypted"));
         }
         if (error instanceof Unreachable) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
-                    Optional.of("start a node with 'tagbahn serve', or name one with --registry HOST:PORT"));
+                    Optional.of("start a node with 'tagbahn serve', or select one with --registry HOST:PORT"));
         }
         if (error instanceof OutcomeUnknown) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
-                    Optional.of(
-                            "no answer in time: try again (it does no harm), or give it longer with --timeout 5s; nodes"
-                                    + " that encrypt their port want --tls or --tls-ca FILE"));
+                    Optional.of("the request timed out and is safe to retry; try a longer --timeout, "
+                            + "or --tls or --tls-ca FILE if the node uses TLS"));
         }
         if (error instanceof NotReady notReady) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(later(notReady.retryAfter())));
@@ -90,16 +90,17 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                     message,
                     Optional.of(
                             switch (overloaded.signal()) {
-                                case TRY_ELSEWHERE -> "this node is busy: name another one with --registry HOST:PORT";
+                                case TRY_ELSEWHERE ->
+                                    "this node is overloaded; select another with --registry HOST:PORT";
                                 case RETRY_AFTER -> later(overloaded.retryAfter());
-                                case STOP -> "the registry is busy and asks not to try again";
+                                case STOP -> "the registry is overloaded; do not retry";
                             }));
         }
         if (error instanceof RegistryFault) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
-                    Optional.of("is there a Tagbahn node at that address? Its log may tell more"));
+                    Optional.of("check that a Tagbahn node runs at that address, and see its log"));
         }
         if (error instanceof UncheckedIOException io) {
             return ofSystem(io);
@@ -110,10 +111,10 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         return new Failure(
                 ExitCode.UNAVAILABLE,
                 error.getClass().getSimpleName() + ": " + message,
-                Optional.of("this should not happen; run it again with -v to see where it came from"));
+                Optional.of("this is a bug; rerun with -v for a stack trace"));
     }
 
-    /** What the operating system refused: a port, a file. */
+    /** Describes an operating system error, such as a busy port or an unreadable file. */
     private static Failure ofSystem(UncheckedIOException error) {
         Throwable cause = error.getCause();
         String message = String.valueOf(error.getMessage());

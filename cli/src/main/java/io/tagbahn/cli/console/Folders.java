@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Folders that a command makes. */
+/** File system operations that report failures with the path. */
 public final class Folders {
 
     private Folders() {}
 
-    /** Writes a file, and makes its folder where there is none. */
+    /** Writes a file, creating its directory if needed. */
     public static void write(Path file, String text) {
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
@@ -24,7 +24,7 @@ public final class Folders {
         }
     }
 
-    /** Removes a folder with all that is in it. */
+    /** Deletes a directory recursively. */
     public static void remove(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -3,10 +3,10 @@ package io.tagbahn.cli.console;
 
 import picocli.CommandLine.Option;
 
-/** Whether the answer is for scripts. */
+/** The {@code --json} option. */
 public final class JsonOption {
 
-    @Option(names = "--json", description = "Print one JSON document and nothing else on standard output.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     public boolean isWanted() {

@@ -11,8 +11,8 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Standard output: UTF-8 and {@code \n}, whatever the locale and the system. Written by one thread; a write that fails
- * throws {@link OutputFailure}.
+ * Standard output, always with UTF-8 and {@code \n}. Confined to one thread. A failed write throws
+ * {@link OutputFailure}.
  */
 public final class Output {
 
@@ -26,7 +26,7 @@ public final class Output {
         this.writer = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), BUFFER_CHARS);
     }
 
-    /** For what writes by itself. */
+    /** Returns the underlying writer, for libraries that print on their own. */
     public Writer writer() {
         return writer;
     }
@@ -40,7 +40,7 @@ public final class Output {
         }
     }
 
-    /** Bytes as they are, whatever they stand for. */
+    /** Writes raw bytes. */
     public void bytes(byte[] bytes) {
         try {
             writer.flush();
@@ -50,17 +50,16 @@ public final class Output {
         }
     }
 
-    /** One document on a line of its own. */
+    /** Writes a JSON document on one line. */
     public void json(JsonElement document) {
         line(document.toString());
     }
 
-    /** Writes an array of strings, as they come: it may be longer than what fits into memory. */
+    /** Starts a streamed JSON array of strings, which may be larger than memory. */
     public JsonStrings jsonStrings() {
         return new JsonStrings();
     }
 
-    /** Hands everything over to whoever reads. */
     public void flush() {
         try {
             writer.flush();
@@ -69,7 +68,7 @@ public final class Output {
         }
     }
 
-    /** A JSON array of strings that is being written. */
+    /** An open JSON array of strings. */
     public final class JsonStrings {
 
         private final JsonWriter json = new JsonWriter(writer);

@@ -4,7 +4,7 @@ package io.tagbahn.cli.console;
 import java.io.IOException;
 import java.util.Locale;
 
-/** Standard output takes no more. */
+/** A write to standard output failed. */
 public final class OutputFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -17,7 +17,7 @@ public final class OutputFailure extends RuntimeException {
                 String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("broken pipe");
     }
 
-    /** True where whoever read it has left, as {@code head} does: no error. */
+    /** Returns true if the reader closed the pipe, as {@code head} does. That is not an error. */
     public boolean readerGone() {
         return readerGone;
     }

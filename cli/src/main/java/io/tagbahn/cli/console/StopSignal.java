@@ -9,13 +9,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The wish of whoever started the command that it should end: SIGINT or SIGTERM, raised once and for good. */
+/** A request to stop the command (SIGINT or SIGTERM). Once raised, it stays raised. Thread-safe. */
 public final class StopSignal {
 
     private final CompletableFuture<Void> raised = new CompletableFuture<>();
     private volatile boolean heeded;
 
-    /** Says that the command ends in order when the signal comes; otherwise the process ends at once. */
+    /** Declares that the command shuts down gracefully on a signal. Otherwise a signal ends the process immediately. */
     public void heed() {
         heeded = true;
     }
@@ -32,10 +32,14 @@ public final class StopSignal {
         return raised.isDone();
     }
 
-    /** @throws NotReady where the signal has come, for commands that can't come to their end then */
+    /**
+     * Aborts a long-running command after a signal.
+     *
+     * @throws NotReady if the signal was raised
+     */
     public void check() {
         if (isRaised()) {
-            throw new NotReady("stopped before the end", Optional.empty());
+            throw new NotReady("interrupted before completion", Optional.empty());
         }
     }
 
@@ -44,7 +48,7 @@ public final class StopSignal {
         raised.join();
     }
 
-    /** Waits for the signal, so long at most; whether it has come. */
+    /** Waits for the signal with a timeout, and returns whether it was raised. */
     public boolean await(Duration longest) {
         try {
             raised.get(longest.toNanos(), TimeUnit.NANOSECONDS);
@@ -55,11 +59,11 @@ public final class StopSignal {
             Thread.currentThread().interrupt();
             return true;
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e); // nothing completes it so
+            throw new IllegalStateException(e); // the future never fails
         }
     }
 
-    /** Waits for the signal or for the end of something else, which may be a failure: {@link #isRaised} tells. */
+    /** Waits until the signal is raised or the future completes, normally or not. {@link #isRaised} tells which. */
     public void awaitOr(CompletableFuture<?> other) {
         CompletableFuture.anyOf(raised, other).handle((done, error) -> done).join();
     }

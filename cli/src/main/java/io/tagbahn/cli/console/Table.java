@@ -3,7 +3,7 @@ package io.tagbahn.cli.console;
 
 import java.util.List;
 
-/** Rows for people to read: columns aligned, two blanks between them. */
+/** Prints aligned columns, separated by two spaces. */
 public final class Table {
 
     private Table() {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
-/** Wrong usage that the grammar of the options cannot express; the message says what to do. */
+/** A usage error that the option parser cannot detect. The message says how to fix it. */
 public final class UsageError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

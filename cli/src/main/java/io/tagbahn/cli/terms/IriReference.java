@@ -5,10 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** References to IRIs relative to a base, resolved as RFC 3986 (section 5.2) says, without normalising anything else. */
+/** Resolves relative IRI references as in RFC 3986, section 5.2, with no further normalization. */
 final class IriReference {
 
-    // Appendix B of the RFC.
+    // From RFC 3986, appendix B.
     private static final Pattern PARTS = Pattern.compile(
             "(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?://([^/?#]*))?([^?#]*)(?:\\?([^#]*))?(?:#(.*))?", Pattern.DOTALL);
 
@@ -46,7 +46,8 @@ final class IriReference {
     private static Matcher parts(String text) {
         Matcher matcher = PARTS.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("the pattern takes any text, but not '" + text + "'");
+            throw new IllegalArgumentException(
+                    "the RFC 3986 pattern must match any text, but did not match '" + text + "'");
         }
         return matcher;
     }
@@ -64,7 +65,7 @@ final class IriReference {
                 + (fragment == null ? "" : "#" + fragment);
     }
 
-    /** The path without its segments {@code .} and {@code ..} (section 5.2.4). */
+    /** Removes {@code .} and {@code ..} segments (section 5.2.4). */
     private static String withoutDots(String path) {
         StringBuilder out = new StringBuilder(path.length());
         String in = path;

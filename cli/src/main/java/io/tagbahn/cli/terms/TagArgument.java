@@ -4,12 +4,12 @@ package io.tagbahn.cli.terms;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
 
-/** A tag that was typed. */
+/** Parses a tag given on the command line. */
 public final class TagArgument {
 
     private TagArgument() {}
 
-    /** @throws InvalidArgument showing the text */
+    /** @throws InvalidArgument if the tag is invalid; the message quotes it */
     public static Tag parse(String text, TermExpander terms) {
         try {
             return Tag.parse(terms.tag(text));

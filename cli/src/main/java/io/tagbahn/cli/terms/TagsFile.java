@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A file of tags, one a line, or N-Triples; UTF-8. Empty lines and lines that begin with {@code #} are skipped. Every
- * complaint names the line.
+ * Reads a UTF-8 file with one tag per line, or N-Triples. Skips blank lines and lines that start with {@code #}. Errors
+ * include the line number.
  */
 public final class TagsFile {
 
-    /** Most lines read; far more than an instance can register. */
+    /** Far more than one instance can register. */
     static final int TAGS_MAX = 1_000_000;
 
-    /** Longest line: a tag, its escapes and a comment. */
+    /** Leaves room for a tag, its escapes and a comment. */
     static final int LINE_BYTES_MAX = 1 << 20;
 
     private static final String STANDARD_INPUT = "-";
@@ -35,10 +35,12 @@ public final class TagsFile {
     private TagsFile() {}
 
     /**
-     * @param option that names the file, for complaints
-     * @param name of the file; {@code -} for standard input
-     * @return the tags in the order of the file, each once
-     * @throws InvalidArgument naming the file and the line
+     * Reads the tags of a file.
+     *
+     * @param option the option that named the file, for error messages
+     * @param name the file name, or {@code -} for standard input
+     * @return the distinct tags in file order
+     * @throws InvalidArgument with the file name and line number
      */
     public static List<Tag> read(String option, String name, InputStream standardInput, TermExpander terms) {
         boolean standard = name.equals(STANDARD_INPUT);
@@ -48,7 +50,7 @@ public final class TagsFile {
         } catch (NoSuchFileException e) {
             throw new InvalidArgument(option, "no such file: " + name);
         } catch (IOException e) {
-            throw new InvalidArgument(option, "cannot be read: " + name + ": " + e.getMessage());
+            throw new InvalidArgument(option, "cannot read " + name + ": " + e.getMessage());
         }
     }
 
@@ -84,7 +86,7 @@ public final class TagsFile {
         }
     }
 
-    /** Reads up to the end of the line; false at the end of the file. */
+    /** Reads one line. Returns false at the end of the file. */
     private static boolean readLine(InputStream in, ByteArrayOutputStream line, String place) throws IOException {
         line.reset();
         while (true) {
@@ -99,7 +101,7 @@ public final class TagsFile {
         }
     }
 
-    /** Strictly: a substitute character would be registered as if it had been meant. */
+    /** Decodes strictly, so that a replacement character is never registered by accident. */
     private static String decoded(ByteArrayOutputStream line, String place) {
         try {
             return StandardCharsets.UTF_8

@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The prefixes and the base by which short terms are written out in full.
+ * Expands prefixed names and relative IRIs.
  *
- * <p>What comes out is left for {@link io.tagbahn.model.Tag} and {@link io.tagbahn.model.TagPattern} to check: this
- * class knows what a person may leave out, those know what is right.
+ * <p>This class only expands. {@link io.tagbahn.model.Tag} and {@link io.tagbahn.model.TagPattern} validate the result.
  */
 public final class TermExpander {
 
-    /** Known without being declared; a declaration wins. */
+    /** Predeclared prefixes. An explicit declaration overrides them. */
     private static final Map<String, String> WELL_KNOWN = Map.of(
             "rdf", "http://www.w3.org/1999/02/22-rdf-syntax-ns#",
             "rdfs", "http://www.w3.org/2000/01/rdf-schema#",
@@ -33,9 +32,8 @@ public final class TermExpander {
     }
 
     /**
-     * A tag: a statement, an IRI, or a name; bare IRIs and names are left alone. Text is a statement where its first term is in
-     * brackets or has a declared prefix and more follows; a word whose prefix is not declared is an IRI by itself
-     * ({@code urn:x}, {@code orders:v1}).
+     * Expands a tag. Text that starts with {@code <} or a declared prefix is read as RDF terms. Anything else, such as
+     * {@code urn:x} or {@code orders:v1}, is returned unchanged.
      *
      * @throws InvalidArgument with field {@code tag}
      */
@@ -50,7 +48,7 @@ public final class TermExpander {
     }
 
     /**
-     * A concept: an absolute IRI, bare or in brackets, or one with a declared prefix.
+     * Expands a concept: a bare or bracketed IRI, or a prefixed name.
      *
      * @throws InvalidArgument with field {@code concept}
      */
@@ -61,13 +59,13 @@ public final class TermExpander {
         }
         List<String> terms = new TermScanner("concept", trimmed).all();
         if (terms.size() != 1) {
-            throw new InvalidArgument("concept", "is one IRI; give three terms with --statement");
+            throw new InvalidArgument("concept", "must be a single IRI; use --statement for three terms");
         }
         return terms.get(0);
     }
 
     /**
-     * A statement: three terms, each of which may be {@code *}.
+     * Expands a statement of three terms, each of which may be {@code *}.
      *
      * @throws InvalidArgument with field {@code statement}
      */
@@ -75,12 +73,15 @@ public final class TermExpander {
         List<String> terms = new TermScanner("statement", text.strip()).all();
         if (terms.size() != 3) {
             throw new InvalidArgument(
-                    "statement", "has " + terms.size() + " terms, not three (ask for a concept with --concept)");
+                    "statement", "must have 3 terms, got " + terms.size() + "; use --concept for a single concept");
         }
         return String.join(" ", terms);
     }
 
-    /** A text with N-Triples terms as people like to read it: {@code :Livro} for {@code <http://example.org/obras#Livro>}. */
+    /**
+     * Abbreviates the N-Triples terms in a text for display, such as {@code <https://shop.example/ns#Order>} to
+     * {@code :Order}.
+     */
     public String shortened(String text) {
         StringBuilder out = new StringBuilder(text.length());
         int at = 0;
@@ -123,7 +124,7 @@ public final class TermExpander {
         return colon >= 0 && prefixes.containsKey(text.substring(0, colon)) && !text.startsWith("//", colon + 1);
     }
 
-    /** The offset after the closing quote of the literal that begins at an offset. */
+    /** Returns the offset after the closing quote of the literal at {@code start}. */
     private static int literalEnd(String text, int start) {
         int at = start + 1;
         while (at < text.length() && text.charAt(at) != '"') {
@@ -132,7 +133,7 @@ public final class TermExpander {
         return Math.min(at + 1, text.length());
     }
 
-    /** A cursor over the terms of one text, which it writes out as N-Triples. */
+    /** Splits a text into terms and expands each to N-Triples syntax. */
     private final class TermScanner {
 
         private final String field;
@@ -159,7 +160,7 @@ public final class TermExpander {
             return at < text.length();
         }
 
-        /** True at a dot after the third term that nothing but a comment follows. */
+        /** Returns true at the dot that ends a statement, which only a comment may follow. */
         private boolean atFinalDot(List<String> terms) {
             if (terms.size() != 3 || text.charAt(at) != '.') {
                 return false;
@@ -187,7 +188,7 @@ public final class TermExpander {
         private String bracketed() {
             int close = text.indexOf('>', at);
             if (close < 0) {
-                throw new InvalidArgument(field, "holds '<' without '>' at offset " + at);
+                throw new InvalidArgument(field, "'<' at offset " + at + " has no closing '>'");
             }
             String iri = text.substring(at + 1, close);
             at = close + 1;
@@ -195,7 +196,7 @@ public final class TermExpander {
                 return "<" + iri + ">";
             }
             String against = base.orElseThrow(() ->
-                    new InvalidArgument(field, "<" + iri + "> is relative: give --base IRI, or write the IRI in full"));
+                    new InvalidArgument(field, "<" + iri + "> is relative; pass --base IRI or write the full IRI"));
             return "<" + IriReference.resolve(against, iri) + ">";
         }
 
@@ -219,7 +220,7 @@ public final class TermExpander {
             while (at < text.length() && !isBlank(text.charAt(at)) && "<\"".indexOf(text.charAt(at)) < 0) {
                 at++;
             }
-            // Nothing that stands without brackets can end in a dot: this one ends the statement.
+            // An unbracketed term cannot end in a dot, so this dot ends the statement.
             if (at - start > 1 && text.charAt(at - 1) == '.') {
                 at--;
             }
@@ -232,15 +233,15 @@ public final class TermExpander {
                 throw new InvalidArgument(
                         field,
                         "'" + word + "' at offset " + offset
-                                + " is no term: write an IRI in <>, PREFIX:NAME, or a literal in \"\"");
+                                + " is not an RDF term; use <IRI>, PREFIX:NAME or \"literal\"");
             }
             String prefix = word.substring(0, colon);
             String namespace = prefixes.get(prefix);
             if (namespace == null) {
                 throw new InvalidArgument(
                         field,
-                        "the prefix '" + prefix + ":' is not declared: give --prefix " + prefix
-                                + "=IRI, or write the IRI in full, in <>");
+                        "prefix '" + prefix + ":' is not declared; pass --prefix " + prefix
+                                + "=IRI or write the full IRI in <>");
             }
             return "<" + namespace + word.substring(colon + 1) + ">";
         }

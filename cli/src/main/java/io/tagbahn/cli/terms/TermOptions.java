@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How short terms are written out. */
+/** The options that declare prefixes and a base IRI. */
 public final class TermOptions {
 
     private static final Pattern PREFIX = Pattern.compile("(?:\\p{L}[\\p{L}\\p{N}._-]*)?");
@@ -19,12 +19,14 @@ public final class TermOptions {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX=IRI",
-            description =
-                    "Writes out PREFIX:NAME; '=IRI' declares the empty prefix, as in :NAME. Repeatable; rdf, rdfs,"
-                            + " owl, xsd and skos are known.")
+            description = "Declare a prefix for PREFIX:NAME; '=IRI' declares the one for :NAME. "
+                    + "Repeatable. rdf, rdfs, owl, xsd and skos are predeclared.")
     private List<String> prefixes = new ArrayList<>();
 
-    @Option(names = "--base", paramLabel = "IRI", description = "Writes out relative IRIs in brackets, as in <NAME>.")
+    @Option(
+            names = "--base",
+            paramLabel = "IRI",
+            description = "Resolve relative IRIs such as <NAME> against this IRI.")
     private @Nullable String base;
 
     public TermExpander terms() {
@@ -32,7 +34,7 @@ public final class TermOptions {
         for (String declaration : prefixes) {
             int equals = declaration.indexOf('=');
             if (equals < 0) {
-                throw new InvalidArgument("--prefix", "'" + declaration + "' is not PREFIX=IRI");
+                throw new InvalidArgument("--prefix", "expected PREFIX=IRI, got '" + declaration + "'");
             }
             String prefix = declaration.substring(0, equals);
             String iri = unbracketed(declaration.substring(equals + 1));
@@ -41,7 +43,9 @@ public final class TermOptions {
             }
             if (!PREFIX.matcher(prefix).matches()) {
                 throw new InvalidArgument(
-                        "--prefix", "'" + prefix + "' is no prefix: a letter, then letters, digits, . _ -");
+                        "--prefix",
+                        "'" + prefix
+                                + "' is not a valid prefix; use a letter followed by letters, digits, '.', '_' or '-'");
             }
             declared.put(prefix, absolute("--prefix", iri));
         }
@@ -54,7 +58,7 @@ public final class TermOptions {
 
     private static String absolute(String option, String iri) {
         if (!IriReference.isAbsolute(iri)) {
-            throw new InvalidArgument(option, "'" + iri + "' is no absolute IRI");
+            throw new InvalidArgument(option, "'" + iri + "' is not an absolute IRI");
         }
         return iri;
     }

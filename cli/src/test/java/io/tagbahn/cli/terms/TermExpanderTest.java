@@ -74,7 +74,7 @@ final class TermExpanderTest {
     void statementHasThreeTerms(String typed) {
         assertThatThrownBy(() -> terms.statement(typed))
                 .isInstanceOf(InvalidArgument.class)
-                .hasMessageContaining("not three");
+                .hasMessageContaining("must have 3 terms");
     }
 
     @Test

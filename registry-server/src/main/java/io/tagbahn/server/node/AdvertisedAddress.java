@@ -14,16 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The address under which others reach a node. */
+/** Determines the address at which others reach a node. */
 final class AdvertisedAddress {
 
     private AdvertisedAddress() {}
 
     /**
-     * What the settings say, or what follows from where the node listens.
+     * Returns the configured address, or derives one from the listen address.
      *
-     * @param boundPort the port that the node listens on
-     * @throws InvalidConfig where it listens on all addresses and the machine has none that others could reach
+     * @param boundPort the port that the node actually bound
+     * @throws InvalidConfig if the node listens on a wildcard address and the machine has only loopback
      */
     static HostPort of(NodeConfig config, int boundPort) {
         return config.advertise()
@@ -43,9 +43,10 @@ final class AdvertisedAddress {
                     .flatMap(Optional::stream)
                     .findFirst()
                     .map(address -> Host.ofAddress(address.getAddress()))
-                    .orElseThrow(() -> NodeSettings.ADVERTISE.invalid(
-                            "",
-                            "the machine has no address but the loopback: give one under which others reach the node"));
+                    .orElseThrow(
+                            () -> NodeSettings.ADVERTISE.invalid(
+                                    "",
+                                    "this machine has only a loopback address; set the address at which others reach the node"));
         } catch (SocketException e) {
             throw new UncheckedIOException(e);
         }
@@ -55,11 +56,11 @@ final class AdvertisedAddress {
         try {
             return network.isUp() && !network.isLoopback() && !network.isPointToPoint();
         } catch (SocketException e) {
-            return false; // it went away while we looked
+            return false; // the interface disappeared
         }
     }
 
-    /** IPv4 before IPv6, which is often there without leading anywhere; never an address of the link alone. */
+    /** Prefers IPv4, because IPv6 is often configured without a route. Skips link-local addresses. */
     private static Optional<InetAddress> address(NetworkInterface network) {
         List<InetAddress> addresses = Collections.list(network.getInetAddresses()).stream()
                 .filter(address -> !address.isLinkLocalAddress() && !address.isAnyLocalAddress())

@@ -4,22 +4,23 @@ package io.tagbahn.server.node;
 import io.tagbahn.server.edge.dns.DnsTerms;
 
 /**
- * Connections that others can bring about, as far as the process may open so many files.
+ * Divides the process's file descriptors among the kinds of connection that clients can cause. A disabled feature gets
+ * 0.
  *
- * @param rpc at the public port
- * @param http at the HTTP port; 0 where it is off, like the following
- * @param dns at the DNS port
- * @param probes of health checks
+ * @param rpc Thrift connections
+ * @param http HTTP connections
+ * @param dns DNS connections
+ * @param probes health check connections
  */
 record ConnectionBudget(int rpc, int http, int dns, int probes) {
 
     private static final int HTTP_PART = 4;
     private static final int SMALL_PART = 8;
 
-    /** One check of its own and one for other nodes. */
+    /** One probe for this node and one on behalf of others. */
     private static final int PROBES_MIN = 2;
 
-    /** Those that a configuration asks for. */
+    /** Returns the configured limits. */
     static ConnectionBudget askedBy(NodeConfig config) {
         return new ConnectionBudget(
                 config.rpc().limits().connectionsMax(),
@@ -28,7 +29,7 @@ record ConnectionBudget(int rpc, int http, int dns, int probes) {
                 config.health().on() ? PROBES_MIN * config.health().terms().inFlightMax() : 0);
     }
 
-    /** All of these, or else fixed parts of what there is, and the rest for Thrift. */
+    /** Returns this budget if it fits. Otherwise HTTP, DNS and probes get fixed fractions, and Thrift gets the rest. */
     ConnectionBudget within(FileDescriptorLimit descriptors) {
         int asked = (int) Math.min(Integer.MAX_VALUE, (long) rpc + http + dns + probes);
         int most = descriptors.connectionsMax(asked);

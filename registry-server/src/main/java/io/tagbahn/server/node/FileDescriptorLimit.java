@@ -6,20 +6,20 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 
 /**
- * File descriptors of a process: each connection takes one.
+ * The file descriptors of a process. Each connection uses one.
  *
- * @param max that it may open
- * @param open at present
+ * @param max the process's limit
+ * @param open the number in use
  */
 record FileDescriptorLimit(long max, long open) {
 
-    /** Least number of connections that clients may open, however little there is. */
+    /** Clients get this many connections however low the limit is. */
     static final int CONNECTIONS_MIN = 8;
 
     private static final long KEPT_MIN = 32;
     private static final long KEPT_MAX = 1_024;
 
-    /** Those of this process; absent where the machine doesn't say. */
+    /** Returns empty if the platform does not report descriptors. */
     static Optional<FileDescriptorLimit> ofThisProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? Optional.of(
@@ -28,8 +28,8 @@ record FileDescriptorLimit(long max, long open) {
     }
 
     /**
-     * Connections that clients may open: as many as are allowed, but so that a quarter of all descriptors, at most
-     * {@value #KEPT_MAX}, stays for other nodes and files.
+     * Caps a connection limit so that a quarter of all descriptors, at most {@value #KEPT_MAX}, remains for other nodes
+     * and for files.
      */
     int connectionsMax(int allowed) {
         long kept = Math.max(KEPT_MIN, Math.min(KEPT_MAX, max / 4));

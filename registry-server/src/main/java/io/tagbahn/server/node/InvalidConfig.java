@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-/** A setting that is not legal; the message says key, value and what is. */
+/** An unknown or invalid node setting. The message gives the key, the value and what is allowed. */
 public final class InvalidConfig extends IllegalArgumentException {
 
     private final String key;
@@ -11,7 +11,7 @@ public final class InvalidConfig extends IllegalArgumentException {
         this.key = key;
     }
 
-    /** The key at fault. */
+    /** Returns the key of the rejected setting. */
     public String key() {
         return key;
     }

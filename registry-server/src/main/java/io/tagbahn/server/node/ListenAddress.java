@@ -8,10 +8,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * Where a node listens.
+ * An address to bind. Unlike {@link HostPort}, it allows port 0.
  *
- * @param host an address or name of this machine, or the wildcard address for all of them
- * @param port 0 takes a free one
+ * @param host an address or name of this machine, or the wildcard address for all interfaces
+ * @param port 0 picks a free port
  */
 public record ListenAddress(Host host, int port) {
 
@@ -19,14 +19,18 @@ public record ListenAddress(Host host, int port) {
 
     public ListenAddress {
         if (port < 0 || port > 65535) {
-            throw new InvalidArgument("port", port + " is not within 0..65535");
+            throw new InvalidArgument("port", "must be between 0 and 65535, got " + port);
         }
     }
 
-    /** @throws InvalidArgument with field {@code host} or {@code port} */
+    /**
+     * Parses {@code HOST:PORT}.
+     *
+     * @throws InvalidArgument with field {@code host} or {@code port}
+     */
     public static ListenAddress parse(String text) {
         if (text.endsWith(FREE_PORT)) {
-            // Any port will do to read the host, as long as it is one.
+            // HostPort rejects port 0, so parse the host with another port.
             HostPort anyPort = HostPort.parse(text.substring(0, text.length() - 1) + 1);
             return new ListenAddress(anyPort.host(), 0);
         }
@@ -34,7 +38,7 @@ public record ListenAddress(Host host, int port) {
         return new ListenAddress(address.host(), address.port());
     }
 
-    /** Whether it stands for all addresses of the machine. */
+    /** Returns whether the address binds all interfaces. */
     public boolean isWildcard() {
         return host.address().filter(InetAddress::isAnyLocalAddress).isPresent();
     }

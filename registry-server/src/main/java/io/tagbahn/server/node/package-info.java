@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A node as a whole: its settings, its data directory, the order in which it starts and stops. */
+/**
+ * The composition root of a node. {@link io.tagbahn.server.node.Node} starts and stops the components in order, as
+ * configured by {@link io.tagbahn.server.node.NodeConfig}.
+ */
 @NullMarked
 package io.tagbahn.server.node;
 

@@ -3,12 +3,12 @@ package io.tagbahn.server.node.config;
 
 import java.util.List;
 
-/** How alike texts are: by the fewest changes of a letter that make one of the other (Levenshtein, 1965). */
+/** Suggests a correction for a mistyped word, by Levenshtein distance. */
 final class EditDistance {
 
     private EditDistance() {}
 
-    /** The one of some texts, of which there are any, that is most like a text. */
+    /** Returns the candidate closest to the text. There must be at least one. */
     static String nearest(String text, List<String> known) {
         String nearest = known.get(0);
         int least = Integer.MAX_VALUE;

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that access has to do with files, on a thread of its own: tokens in a file, a line each, that is replaced as a whole;
- * those that are handed in; and certificates that are replaced.
+ * Does the file I/O of access control on a dedicated thread: persists tokens, imports them from the {@link TokenInbox},
+ * and reloads TLS certificates. The token file has one token per line and is replaced atomically.
  */
 public final class AccessFiles implements TokenStore, AutoCloseable {
 
@@ -61,9 +61,9 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         }
     }
 
-    /** Begins to look for what is handed in and for what is replaced. */
+    /** Starts polling the inbox and the certificates. */
     @SuppressWarnings("FutureReturnValueIgnored")
-    public // it ends with its executor
+    public // the task ends with its executor
     void start(TokenInbox.Taker taker) {
         executor.scheduleWithFixedDelay(() -> look(taker), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -73,11 +73,11 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
             inbox.empty(taker);
             tls.ifPresent(ReloadingTls::refresh);
         } catch (RuntimeException e) {
-            log.error("looking after tokens and certificates failed", e);
+            log.error("failed to poll the token inbox and the TLS certificates", e);
         }
     }
 
-    /** @throws UncheckedIOException where the file is there and can't be read: no revocation is ever dropped in silence */
+    /** @throws UncheckedIOException if the file exists but is unreadable; a revocation must never be lost silently */
     @Override
     public List<Token> load() {
         try {
@@ -90,7 +90,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     private static List<Token> parse(List<String> lines) throws IOException {
         int last = lines.size() - 1;
         if (last < 1 || !lines.get(0).equals(TITLE) || !lines.get(last).equals(end(last - 1))) {
-            throw new IOException("not a whole file of tokens: put it aside to start without them");
+            throw new IOException("the token file is truncated or corrupt; move it away to start without its tokens");
         }
         List<Token> tokens = new ArrayList<>();
         for (String line : lines.subList(1, last)) {
@@ -118,7 +118,8 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
                 executor.execute(this::write);
             } catch (RejectedExecutionException e) {
                 next = null;
-                waiting.completeExceptionally(new RegistryFault("the node is stopping: the token is not kept"));
+                waiting.completeExceptionally(
+                        new RegistryFault("the node is shutting down; the token was not persisted"));
             }
         }
         return waiting;
@@ -142,18 +143,18 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
             DataDirectory.replace(file, text.toString());
             written.complete(null);
         } catch (IOException e) {
-            log.error("tokens hold as they are now, but will not survive this process: can't write {}", file, e);
-            written.completeExceptionally(new RegistryFault("it holds, but could not be kept on disk", e));
+            log.error("cannot write {}; token changes are in effect but will be lost at restart", file, e);
+            written.completeExceptionally(new RegistryFault("the change is in effect but could not be persisted", e));
         }
     }
 
-    /** Writes what is waiting; takes two seconds at most. */
+    /** Waits up to two seconds for a pending write. */
     @Override
     public void close() {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(2, TimeUnit.SECONDS)) {
-                log.error("tokens may be lost: {} is not written yet", file);
+                log.error("token changes may be lost: timed out writing {}", file);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

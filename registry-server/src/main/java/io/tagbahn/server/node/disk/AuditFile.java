@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of what operators did, one line of JSON each, written by a thread of its own; and the logger
- * {@code io.tagbahn.audit}, which is told the same.
+ * An audit log with one JSON object per line, written on a dedicated thread and rotated by size. Each entry also goes
+ * to the logger {@code io.tagbahn.audit}.
  */
 public final class AuditFile implements Audit, AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class AuditFile implements Audit, AutoCloseable {
     private static final long BYTES_USUAL = 10_000_000;
     private static final int FILES_USUAL = 5;
 
-    /** Entries that wait to be written; of more only the logger is told. */
+    /** When the queue is full, entries go only to the logger. */
     private static final int WAITING_MAX = 1_000;
 
     private static final int IDLE_SECONDS = 10;
@@ -50,10 +50,10 @@ public final class AuditFile implements Audit, AutoCloseable {
     }
 
     /**
-     * Makes one.
+     * Creates an audit log.
      *
-     * @param bytesMax after which a file is full, and another begun
-     * @param filesMax full files that are kept: {@code .1} is the newest
+     * @param bytesMax the size at which the file is rotated
+     * @param filesMax the number of rotated files to keep; {@code .1} is the newest
      */
     public AuditFile(Path file, long bytesMax, int filesMax) {
         this.file = file;
@@ -69,7 +69,7 @@ public final class AuditFile implements Audit, AutoCloseable {
         try {
             writer.execute(() -> write(line));
         } catch (RejectedExecutionException e) {
-            log.warn("too many entries wait to be written to {}: one is in this log only", file);
+            log.warn("the write queue of {} is full; an audit entry appears only in this log", file);
         }
     }
 
@@ -81,7 +81,7 @@ public final class AuditFile implements Audit, AutoCloseable {
             Files.writeString(
                     file, line + "\n", StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
-            log.error("{} can't be written: an entry is in this log only", file, e);
+            log.error("cannot write {}; an audit entry appears only in this log", file, e);
         }
     }
 
@@ -106,13 +106,13 @@ public final class AuditFile implements Audit, AutoCloseable {
         return file.resolveSibling(file.getFileName() + "." + number);
     }
 
-    /** Writes what waits, for two seconds at most. */
+    /** Waits up to two seconds for queued entries. */
     @Override
     public void close() {
         writer.shutdown();
         try {
             if (!writer.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                log.warn("some entries were not written to {}", file);
+                log.warn("some audit entries were not written to {}", file);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps what was tried without leave apart from what operators did, and no more of it than a few entries a second:
- * anybody can bring those about, and would push all others out of files of a bounded size.
+ * Writes denied requests to a separate, rate-limited log. Anyone can cause them, and they must not push operator
+ * actions out of the size-limited audit log.
  */
 public final class AuditRouter implements Audit {
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of a node for what outlives the process, held by one process at a time. */
+/** A node's directory for persistent state, locked by one process at a time. */
 public final class DataDirectory implements AutoCloseable {
 
     private static final String LOCK = "lock";
@@ -35,9 +35,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the directory where it isn't there, and takes hold of it.
+     * Creates the directory if needed, and locks it.
      *
-     * @throws UncheckedIOException where it can't be made, or another process holds it
+     * @throws UncheckedIOException if it cannot be created or another node has locked it
      */
     public static DataDirectory open(Path path) {
         try {
@@ -48,7 +48,7 @@ public final class DataDirectory implements AutoCloseable {
             if (lock == null) {
                 file.close();
                 throw new IOException("data directory " + path.toAbsolutePath()
-                        + " is in use by another node: give each node its own (node.data-dir)");
+                        + " is in use by another node; give each node its own node.data-dir");
             }
             return new DataDirectory(path, file, lock);
         } catch (IOException e) {
@@ -65,7 +65,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return file.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // held by another node in this very process
+            return null; // locked by another node in this JVM
         }
     }
 
@@ -74,10 +74,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * The id of the node that the directory belongs to; the first call decides it.
+     * Returns the stored node id, storing one first if the directory is new.
      *
-     * @param wanted the id from the settings; random where absent
-     * @throws InvalidConfig where the directory belongs to a node of another id
+     * @param wanted the configured id; if empty, a new directory gets a random one
+     * @throws InvalidConfig if the directory belongs to a different node
      */
     public String nodeId(Optional<String> wanted, RandomGenerator random) {
         Path file = file(NODE_ID);
@@ -87,7 +87,7 @@ public final class DataDirectory implements AutoCloseable {
                 if (!NodeSettings.isNodeId(known)) {
                     throw new UncheckedIOException(
                             "data directory " + path.toAbsolutePath() + ": " + NODE_ID
-                                    + " is damaged: it holds no node id. Restore it, or remove it to start as a new node",
+                                    + " is damaged and contains no valid id; restore it, or delete it to start as a new node",
                             new IOException(file.toString()));
                 }
                 if (wanted.isPresent() && !wanted.get().equals(known)) {
@@ -104,7 +104,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Puts a text into a file so that at any time the file holds either the old text or the new one, whole. */
+    /** Replaces a file atomically: it always has either the complete old text or the complete new text. */
     static void replace(Path file, String text) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(

@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member knows again after a restart, in two files: its incarnation, and where others were, a line each.
+ * Persists the node's SWIM incarnation and the addresses of known members, one per line.
  *
- * <p>A node goes on without them: others correct its incarnation, and seeds lead to members.
+ * <p>I/O errors are only logged: other members correct a stale incarnation, and seeds lead back to the cluster.
  */
 public final class MemberFiles implements MembershipStore {
 
     private static final Logger log = LoggerFactory.getLogger(MemberFiles.class);
 
-    /** More lines are not looked at. */
+    /** Further lines are ignored. */
     private static final int PEERS_MAX = 256;
 
     private final Path incarnation;
@@ -39,7 +39,7 @@ public final class MemberFiles implements MembershipStore {
         try {
             return lines.isEmpty() ? 0 : Math.max(0, Long.parseLong(lines.get(0).strip()));
         } catch (NumberFormatException e) {
-            log.warn("{} holds no number: beginning anew", incarnation);
+            log.warn("{} does not contain a number; starting at incarnation 0", incarnation);
             return 0;
         }
     }
@@ -56,7 +56,7 @@ public final class MemberFiles implements MembershipStore {
             try {
                 known.add(HostPort.parse(line.strip()));
             } catch (InvalidArgument e) {
-                log.warn("{}: '{}' is no address", peers, line);
+                log.warn("{}: ignoring invalid address '{}'", peers, line);
             }
             if (known.size() == PEERS_MAX) {
                 break;

@@ -24,16 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Operators' words in a file: a line each, status, time since when the instance is gone ({@code -} where it is there),
- * version, id, reason, separated by tabs; the last line says how many there are.
+ * Persists status overrides. After a header, each line has these tab-separated fields: status, the time the instance
+ * disappeared in epoch milliseconds ({@code -} if it is registered), version, instance id and reason. The last line
+ * gives the count.
  *
- * <p>The file is replaced as a whole. Words that come while it is being written go into the next file together.
+ * <p>The file is replaced atomically. Changes that arrive during a write are batched into the next.
  */
 public final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OperatorStatusFile.class);
     private static final String TITLE = "tagbahn operator statuses 2";
-    /** Without versions. */
+    /** The header of the older format, which has no version field. */
     private static final String TITLE_BEFORE = "tagbahn operator statuses 1";
 
     private static final String PRESENT = "-";
@@ -53,7 +54,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         });
     }
 
-    /** @throws UncheckedIOException where the file is there and can't be read: no word is ever dropped in silence */
+    /** @throws UncheckedIOException if the file exists but is unreadable; an override must never be lost silently */
     public List<OperatorStatus> load() {
         try {
             return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
@@ -68,7 +69,8 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         if (last < 1
                 || !(before || lines.get(0).equals(TITLE))
                 || !lines.get(last).equals(end(last - 1))) {
-            throw new IOException("not a whole file of operator statuses: put it aside to start without them");
+            throw new IOException(
+                    "the status override file is truncated or corrupt; move it away to start without its overrides");
         }
         List<OperatorStatus> words = new ArrayList<>();
         for (int i = 1; i < last; i++) {
@@ -82,7 +84,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
                         before ? 1 : Long.parseLong(parts[2]),
                         parts[1].equals(PRESENT) ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(parts[1]))));
             } catch (RuntimeException e) {
-                throw new IOException("line " + (i + 1) + " can't be read: " + e.getMessage(), e);
+                throw new IOException("cannot parse line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }
         return words;
@@ -132,18 +134,19 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             DataDirectory.replace(file, format(words));
             written.complete(null);
         } catch (IOException e) {
-            log.error("operators' statuses hold, but will not survive this process: can't write {}", file, e);
-            written.completeExceptionally(new RegistryFault("the status holds, but could not be kept on disk", e));
+            log.error("cannot write {}; status overrides are in effect but will be lost at restart", file, e);
+            written.completeExceptionally(
+                    new RegistryFault("the status override is in effect but could not be persisted", e));
         }
     }
 
-    /** Writes what is waiting; takes two seconds at most. */
+    /** Waits up to two seconds for a pending write. */
     @Override
     public void close() {
         writer.shutdown();
         try {
             if (!writer.awaitTermination(2, TimeUnit.SECONDS)) {
-                log.error("operators' statuses may be lost: {} is not written yet", file);
+                log.error("status overrides may be lost: timed out writing {}", file);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

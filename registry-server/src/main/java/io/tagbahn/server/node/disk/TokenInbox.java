@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where whoever may write to a node's data directory hands it a token without showing one: a file each, with the hash alone.
- * The node takes it in while it runs, or when it starts.
+ * A directory through which anyone with write access to the data directory can add a token without authenticating. Each
+ * file holds one token's hash. The node imports the files at start and while it runs.
  */
 public final class TokenInbox {
 
-    /** Of all that is about access, in the data directory. */
+    /** The subdirectory of the data directory for all access control files. */
     static final String FOLDER = "access";
 
     private static final Logger log = LoggerFactory.getLogger(TokenInbox.class);
@@ -38,12 +38,12 @@ public final class TokenInbox {
         this.folder = folder;
     }
 
-    /** @param dataDirectory of the node */
+    /** Returns the inbox of the node with this data directory. */
     public static TokenInbox of(Path dataDirectory) {
         return new TokenInbox(dataDirectory.resolve(FOLDER).resolve("inbox"));
     }
 
-    /** Hands a token in; for the owner of the data directory alone, whoever does it. */
+    /** Adds a token. The file is private to the owner of the data directory, even if root writes it. */
     public void put(Token token) throws IOException {
         Path data = folder.resolve("..").resolve("..").normalize();
         Files.createDirectories(data);
@@ -70,7 +70,7 @@ public final class TokenInbox {
         }
     }
 
-    /** So that a node reads what the administrator of the machine hands it. */
+    /** Changes a file's owner, so that the node can read a file that root created. */
     private static void give(Path file, UserPrincipal owner) throws IOException {
         if (!Files.getOwner(file).equals(owner)) {
             Files.setOwner(file, owner);
@@ -81,13 +81,13 @@ public final class TokenInbox {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** What a node is to do with the tokens that it is handed. */
+    /** Receives the tokens found in the inbox. */
     public interface Taker {
-        /** @return whether it has them, so that the files can go */
+        /** Returns true if the tokens were stored, so that their files can be deleted. */
         boolean take(List<Token> tokens);
     }
 
-    /** Takes in what is there. */
+    /** Imports the waiting tokens and deletes their files. */
     void empty(Taker taker) {
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {
@@ -96,9 +96,9 @@ public final class TokenInbox {
                     .limit(FILES_MAX)
                     .toList();
         } catch (NoSuchFileException e) {
-            return; // nobody has ever handed one in
+            return; // the inbox was never used
         } catch (IOException e) {
-            log.warn("tokens that are handed in can't be seen: {}", e.toString());
+            log.warn("cannot list the token inbox: {}", e.toString());
             return;
         }
         List<Token> tokens = new ArrayList<>();
@@ -116,7 +116,7 @@ public final class TokenInbox {
                 try {
                     Files.deleteIfExists(file);
                 } catch (IOException e) {
-                    log.warn("a token is taken in, and {} can't be removed: {}", file, e.toString());
+                    log.warn("imported a token but cannot delete {}: {}", file, e.toString());
                 }
             }
         }
@@ -124,7 +124,7 @@ public final class TokenInbox {
 
     private static Token read(Path file) throws IOException {
         if (Files.size(file) > FILE_BYTES_MAX) {
-            throw new IOException("it is longer than " + FILE_BYTES_MAX + " bytes");
+            throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
         }
         return TokenLine.read(Files.readString(file, StandardCharsets.UTF_8).strip());
     }
@@ -132,9 +132,9 @@ public final class TokenInbox {
     private static void setAside(Path file, Exception why) {
         try {
             Files.move(file, file.resolveSibling(file.getFileName() + ".refused"), StandardCopyOption.REPLACE_EXISTING);
-            log.warn("{} is no token, and is put aside: {}", file, why.getMessage());
+            log.warn("{} is not a valid token file and was renamed to *.refused: {}", file, why.getMessage());
         } catch (IOException e) {
-            log.warn("{} is no token, and can't be put aside: {}", file, e.toString());
+            log.warn("{} is not a valid token file and cannot be renamed: {}", file, e.toString());
         }
     }
 }
