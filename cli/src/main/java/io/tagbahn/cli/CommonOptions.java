@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Options that every command accepts. */
 @Command(versionProvider = Tagbahn.Version.class)
 @SuppressWarnings("UnusedVariable") // picocli reads the fields by reflection
+@HelpGroup(Section.GENERAL)
 final class CommonOptions {
 
     @Option(

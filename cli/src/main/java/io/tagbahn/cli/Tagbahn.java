@@ -151,7 +151,7 @@ final class Tagbahn {
         command.registerConverter(Status.class, text -> Converters.constant(Status.class, text));
         command.registerConverter(Policy.class, text -> Converters.constant(Policy.class, text));
         command.setExpandAtFiles(false);
-        command.setUsageHelpWidth(100);
+        HelpLayout.apply(command);
         command.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
         command.setOut(new PrintWriter(environment.out().writer()));
         command.setErr(new PrintWriter(environment.err(), true, StandardCharsets.UTF_8));
@@ -175,14 +175,14 @@ final class Tagbahn {
     }
 
     private int misused(ParameterException error, String... args) {
-        CommandLine at = error.getCommandLine();
-        environment.say(oneLine(String.valueOf(error.getMessage())));
+        String message = oneLine(String.valueOf(error.getMessage()));
         if (error instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getSuggestions().isEmpty()) {
-            environment.err().println("  did you mean: " + String.join(", ", unmatched.getSuggestions()) + "?");
+            message += " (did you mean " + String.join(", ", unmatched.getSuggestions()) + "?)";
         }
-        environment.err().print("Usage: " + at.getHelp().synopsis(7));
-        environment.err().println("  '" + at.getCommandSpec().qualifiedName() + " --help' tells more");
+        environment.say(message);
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        environment.err().println("Run '" + command + " --help' for usage.");
         return ExitCode.USAGE;
     }
 
@@ -236,7 +236,6 @@ final class Tagbahn {
     @Command(
             name = "tagbahn",
             description = "Register services and find them by name, tag or concept.",
-            synopsisSubcommandLabel = "COMMAND",
             footer = {
                 "",
                 "Exit codes: 0 success, 1 nothing found, 2 invalid usage or rejected input,",

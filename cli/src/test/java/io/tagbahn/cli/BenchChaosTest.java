@@ -47,6 +47,6 @@ final class BenchChaosTest {
     void benchWithoutACommandIsAUsageError() {
         Outcome outcome = TestingRun.of("bench");
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains("Usage: tagbahn bench");
+        assertThat(outcome.err()).contains("Run 'tagbahn bench --help'");
     }
 }

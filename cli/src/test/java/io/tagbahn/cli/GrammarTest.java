@@ -76,11 +76,11 @@ final class GrammarTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void unknownOptionShowsTheUsageAndExitsWithTwo(String command) {
+    void unknownOptionPointsToHelpAndExitsWithTwo(String command) {
         Outcome outcome = TestingRun.of(command, "--no-such-option");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.out()).isEmpty();
-        assertThat(outcome.err()).startsWith("tagbahn: ").contains("Usage: tagbahn " + command);
+        assertThat(outcome.err()).startsWith("tagbahn: ").contains("Run 'tagbahn " + command + " --help'");
     }
 
     @ParameterizedTest
@@ -89,6 +89,33 @@ final class GrammarTest {
         Outcome outcome = TestingRun.of(command, "--version");
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out()).startsWith("tagbahn ");
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void usageMistakeTakesTwoLines(String command) {
+        assertThat(TestingRun.of(command, "--no-such-option").err()).hasLineCount(2);
+    }
+
+    @Test
+    void helpGroupsOptionsWithTheCommonOnesFirst() {
+        String help = TestingRun.of("register", "--help").out();
+
+        assertThat(help.lines().findFirst())
+                .contains("Usage: tagbahn register --name=NAME --address=HOST:PORT [OPTIONS]");
+        assertThat(help)
+                .containsSubsequence(
+                        "Options:",
+                        "--name",
+                        "--tag",
+                        "Health check:",
+                        "--check-interval",
+                        "Connection:",
+                        "--registry",
+                        "Token and TLS:",
+                        "--tls-key",
+                        "General:",
+                        "--help");
     }
 
     @Test
@@ -103,7 +130,7 @@ final class GrammarTest {
         assertThat(TestingRun.of().exitCode()).isEqualTo(2);
         Outcome unknown = TestingRun.of("disover");
         assertThat(unknown.exitCode()).isEqualTo(2);
-        assertThat(unknown.err()).contains("disover").contains("Usage: tagbahn");
+        assertThat(unknown.err()).contains("disover").contains("Run 'tagbahn --help'");
     }
 
     @Test

@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,6 +138,23 @@ final class ServingTest {
         Outcome other = serve("--config", file.toString());
         assertThat(other.exitCode()).as("the data belong to another node").isEqualTo(2);
         assertThat(other.err()).contains("node.id", "from-file", "option");
+    }
+
+    @Test
+    void deprecatedSettingsHaveNoEffectAndLogOneWarning() {
+        Map<String, String> deprecated =
+                Map.of("rpc.heartbeat-pause", "20ms", "sparql.duty-percent", "1", "sparql.busy-duty-percent", "1");
+        List<String> args = new ArrayList<>();
+        deprecated.forEach((key, value) -> args.add("--set=" + key + "=" + value));
+
+        Outcome outcome = serveAnywhere(args.toArray(String[]::new));
+
+        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+        assertThat(outcome.err().lines().filter(line -> line.contains("deprecated")))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .contains("WARN")
+                .contains(deprecated.keySet());
+        assertThat(serveAnywhere().err()).doesNotContain("deprecated");
     }
 
     static Stream<List<String>> wrong() {

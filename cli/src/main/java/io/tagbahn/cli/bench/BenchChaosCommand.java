@@ -11,6 +11,8 @@ import io.tagbahn.cli.command.NodeSettings;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import java.io.IOException;
@@ -99,6 +101,7 @@ final class BenchChaosCommand implements Callable<Integer> {
             description = "Seed the random choices. Default: 1.")
     private long seed;
 
+    @HelpGroup(Section.OUTPUT)
     @Option(names = "--out", paramLabel = "DIR", description = "Save chaos.json and the node logs in this directory.")
     private @Nullable Path out;
 

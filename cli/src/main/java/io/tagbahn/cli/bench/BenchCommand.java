@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "bench",
         description = "Run benchmarks on this machine.",
-        synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Example:", "  tagbahn bench thesis --quick"})
 public final class BenchCommand {
 

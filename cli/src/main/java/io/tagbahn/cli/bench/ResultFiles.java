@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import io.tagbahn.bench.plot.Report;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Folders;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The output options of a benchmark. Prints a table or JSON, and optionally saves result files. */
+@HelpGroup(Section.OUTPUT)
 final class ResultFiles {
 
     @Option(

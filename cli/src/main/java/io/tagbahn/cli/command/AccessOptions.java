@@ -2,6 +2,8 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The token and TLS options for connections to the registry. */
+@HelpGroup(Section.SECURITY)
 public final class AccessOptions {
 
     public static final String TOKEN = "TAGBAHN_TOKEN";

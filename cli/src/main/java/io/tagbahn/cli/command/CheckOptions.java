@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.Instance;
@@ -13,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code register} for named ports and health checks. */
+@HelpGroup(Section.HEALTH)
 final class CheckOptions {
 
+    @HelpGroup(Section.INSTANCE)
     @Option(names = "--port", paramLabel = "NAME=PORT", description = "Add a named port. Repeatable.")
     private List<String> ports = List.of();
 

@@ -35,7 +35,10 @@ public final class NamesCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--prefix-filter", paramLabel = "P", description = "List only entries that start with this text.")
+    @Option(
+            names = "--prefix-filter",
+            paramLabel = "TEXT",
+            description = "List only entries that start with this text.")
     private @Nullable String prefixFilter;
 
     @Option(names = "--limit", paramLabel = "N", description = "List at most this many entries. Default: all.")

@@ -39,7 +39,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ontology",
         description = "Manage the ontologies that the registry uses for inference.",
-        synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Example:", "  tagbahn ontology put shop.ttl"})
 public final class OntologyCommand implements Callable<Integer> {
 
@@ -103,7 +102,7 @@ public final class OntologyCommand implements Callable<Integer> {
 
         @Option(
                 names = "--iri",
-                paramLabel = "I",
+                paramLabel = "IRI",
                 description = "Store the ontology under this IRI, and resolve relative IRIs "
                         + "against it. Default: the IRI that it declares.")
         private @Nullable String iri;

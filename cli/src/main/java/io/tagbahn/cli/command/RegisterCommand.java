@@ -3,6 +3,8 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.terms.TagArgument;
 import io.tagbahn.cli.terms.TagsFile;
@@ -84,7 +86,7 @@ public final class RegisterCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--name", required = true, paramLabel = "N", description = "Register under this service name.")
+    @Option(names = "--name", required = true, paramLabel = "NAME", description = "Register under this service name.")
     private String name = "";
 
     @Option(
@@ -112,22 +114,27 @@ public final class RegisterCommand implements Callable<Integer> {
             description = "Expire the registration this long after its last renewal, 1s to 24h. Default: 30s.")
     private Duration ttl = Duration.ofSeconds(30);
 
-    @Option(names = "--zone", paramLabel = "Z", description = "Set the instance's zone.")
+    @HelpGroup(Section.INSTANCE)
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Set the instance's zone.")
     private @Nullable String zone;
 
-    @Option(names = "--node", paramLabel = "N", description = "Set the instance's machine.")
+    @HelpGroup(Section.INSTANCE)
+    @Option(names = "--node", paramLabel = "NODE", description = "Set the instance's machine.")
     private @Nullable String node;
 
-    @Option(names = "--region", paramLabel = "R", description = "Set the instance's region.")
+    @HelpGroup(Section.INSTANCE)
+    @Option(names = "--region", paramLabel = "REGION", description = "Set the instance's region.")
     private @Nullable String region;
 
+    @HelpGroup(Section.INSTANCE)
     @Option(
             names = "--weight",
-            paramLabel = "W",
+            paramLabel = "N",
             description = "Set the relative share of traffic, 0 to 65535. Default: 100.")
     private int weight = Instance.WEIGHT_DEFAULT;
 
-    @Option(names = "--meta", paramLabel = "K=V", description = "Add metadata for callers. Repeatable.")
+    @HelpGroup(Section.INSTANCE)
+    @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "Add metadata for callers. Repeatable.")
     private List<String> metadata = new ArrayList<>();
 
     @Mixin

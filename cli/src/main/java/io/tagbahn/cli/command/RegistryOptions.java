@@ -2,6 +2,8 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.HostPort;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for connecting to the registry. */
+@HelpGroup(Section.CONNECTION)
 public final class RegistryOptions {
 
     /** The environment variable that lists the nodes if {@code --registry} is absent. */

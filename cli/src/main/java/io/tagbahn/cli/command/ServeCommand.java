@@ -3,6 +3,8 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
@@ -42,6 +44,7 @@ public final class ServeCommand implements Callable<Integer> {
 
     private final Environment environment;
 
+    @HelpGroup(Section.CLUSTER)
     @Option(
             names = "--id",
             paramLabel = "ID",
@@ -55,12 +58,14 @@ public final class ServeCommand implements Callable<Integer> {
             description = "Listen on this address; port 0 picks a free port. Default: 127.0.0.1:21300.")
     private @Nullable String listen;
 
+    @HelpGroup(Section.CLUSTER)
     @Option(
             names = "--advertise",
             paramLabel = "HOST:PORT",
             description = "Advertise this address to others. Default: the listen address.")
     private @Nullable String advertise;
 
+    @HelpGroup(Section.CLUSTER)
     @Option(
             names = "--seed",
             paramLabel = "HOST:PORT",
@@ -68,6 +73,7 @@ public final class ServeCommand implements Callable<Integer> {
                     + "rejoin the previous cluster, or start a new one.")
     private List<HostPort> seeds = new ArrayList<>();
 
+    @HelpGroup(Section.CLUSTER)
     @Option(
             names = "--replicas",
             paramLabel = "K",
@@ -80,6 +86,7 @@ public final class ServeCommand implements Callable<Integer> {
             description = "Keep persistent state in DIR. Default: tagbahn/PORT in $XDG_STATE_HOME or ~/.local/state.")
     private @Nullable String dataDirectory;
 
+    @HelpGroup(Section.CLUSTER)
     @Option(
             names = "--keys",
             paramLabel = "DIR",

@@ -54,7 +54,7 @@ public final class SetStatusCommand implements Callable<Integer> {
     @Option(names = "--id", required = true, paramLabel = "ID", description = "Override the instance with this id.")
     private String id = "";
 
-    @Option(names = "--reason", paramLabel = "R", description = "Record a reason for other operators.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Record a reason for other operators.")
     private @Nullable String reason;
 
     @Parameters(paramLabel = "STATUS", description = "Set this status: ${COMPLETION-CANDIDATES}.")

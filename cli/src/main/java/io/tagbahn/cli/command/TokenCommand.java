@@ -5,6 +5,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.console.UsageError;
@@ -50,7 +52,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "token",
         description = "Create, list and revoke access tokens.",
-        synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
             "docs/security.md explains scopes and limits.",
@@ -90,6 +91,7 @@ public final class TokenCommand implements Callable<Integer> {
     /** Prints a new token or writes it to a file. */
     static final class Destination {
 
+        @HelpGroup(Section.OUTPUT)
         @Option(
                 names = "--out",
                 paramLabel = "FILE",
@@ -230,21 +232,25 @@ public final class TokenCommand implements Callable<Integer> {
                 description = "Grant these scopes (comma-separated): read, register, operate, ontology.")
         private List<String> scopes = new ArrayList<>();
 
+        @HelpGroup(Section.LIMITS)
         @Option(names = "--name", paramLabel = "NAME", description = "Allow this service name. Repeatable.")
         private List<String> names = new ArrayList<>();
 
+        @HelpGroup(Section.LIMITS)
         @Option(
                 names = "--name-prefix",
                 paramLabel = "PREFIX",
                 description = "Allow service names with this prefix. Repeatable.")
         private List<String> namePrefixes = new ArrayList<>();
 
+        @HelpGroup(Section.LIMITS)
         @Option(
                 names = "--tag-prefix",
                 paramLabel = "PREFIX",
                 description = "Allow tags with this prefix, and statements whose subject has it. Repeatable.")
         private List<String> tagPrefixes = new ArrayList<>();
 
+        @HelpGroup(Section.LIMITS)
         @Option(
                 names = "--concept",
                 paramLabel = "IRI",

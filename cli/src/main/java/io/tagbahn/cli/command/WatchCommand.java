@@ -63,7 +63,7 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--concept", paramLabel = "IRI", description = "Watch this concept, as in discover.")
     private @Nullable String concept;
 
-    @Option(names = "--statement", paramLabel = "S", description = "Watch this statement, as in discover.")
+    @Option(names = "--statement", paramLabel = "STATEMENT", description = "Watch this statement, as in discover.")
     private @Nullable String statement;
 
     @Option(

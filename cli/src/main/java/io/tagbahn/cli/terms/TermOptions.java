@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.terms;
 
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.model.InvalidArgument;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that declare prefixes and a base IRI. */
+@HelpGroup(Section.TERMS)
 public final class TermOptions {
 
     private static final Pattern PREFIX = Pattern.compile("(?:\\p{L}[\\p{L}\\p{N}._-]*)?");
