@@ -270,6 +270,7 @@ class NodeConfigTest {
                 folder.resolve("node.properties"), "\uFEFFcluster.plain=TRUE\r\nhttp.listen=Off\r\nnode.drain=2S\r\n");
 
         assertThat(NodeConfig.load(file, Map.of()))
+                .usingRecursiveComparison()
                 .isEqualTo(NodeConfig.parse(Map.of("cluster.plain", "true", "http.listen", "off", "node.drain", "2s")));
     }
 
