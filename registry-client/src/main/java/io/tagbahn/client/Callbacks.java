@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -35,11 +37,7 @@ final class Callbacks implements Executor {
     /** Callbacks on one daemon thread of this name, which is there while there is something to do. */
     static Callbacks onThread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
         executor.allowCoreThreadTimeOut(true);
         return new Callbacks(executor);
     }
@@ -64,7 +62,7 @@ final class Callbacks implements Executor {
     }
 
     /** A listener's task of which one at most waits; it is not dropped where too many tasks wait. */
-    CoalescingTask coalesced(Timer timer, Runnable listener) {
+    CoalescingTask coalesced(Scheduler timer, Runnable listener) {
         return new CoalescingTask(executor, timer, () -> guarded(listener));
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.RegistryException;
@@ -43,7 +46,7 @@ final class ClientRuntime implements AutoCloseable {
     private final Optional<NodeTls> tls;
     private final RandomGenerator random;
     private final LongSupplier nanos;
-    private final TimerThread timer;
+    private final ThreadScheduler timer;
     private final Callbacks callbacks;
     private final ThreadPoolExecutor inference;
     private final EventLoops loops;
@@ -65,7 +68,7 @@ final class ClientRuntime implements AutoCloseable {
         this.tls = config.tls().map(files -> new NodeTls(files, nanos));
         this.random = random;
         this.nanos = nanos;
-        this.timer = new TimerThread(NAME + "-timer");
+        this.timer = new ThreadScheduler(NAME + "-timer", ThreadScheduler.OnClose.REJECT);
         this.callbacks = Callbacks.onThread(NAME + "-callbacks");
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
@@ -112,16 +115,17 @@ final class ClientRuntime implements AutoCloseable {
     }
 
     private static RpcClientConfig rpc(ConnectionConfig connection) {
-        return RpcClientConfig.defaults()
-                .withConnectTimeout(connection.connectTimeout())
-                .withReconnectDelayMin(min(connection.reconnectDelayMin(), connection.reconnectDelayMax()))
-                .withReconnectDelayMax(connection.reconnectDelayMax())
+        return RpcClientConfig.builder()
+                .connectTimeout(connection.connectTimeout())
+                .reconnectDelayMin(min(connection.reconnectDelayMin(), connection.reconnectDelayMax()))
+                .reconnectDelayMax(connection.reconnectDelayMax())
                 // The guard decides what becomes of a call: it may go to another node at once.
-                .withWhileDisconnected(WhileDisconnected.FAIL)
-                .withCallsPendingMax(connection.callsPendingMax())
-                .withFrameBytesMax(connection.frameBytesMax())
-                .withStringBytesMax(connection.frameBytesMax())
-                .withCompact(connection.compact());
+                .whileDisconnected(WhileDisconnected.FAIL)
+                .callsPendingMax(connection.callsPendingMax())
+                .frameBytesMax(connection.frameBytesMax())
+                .stringBytesMax(connection.frameBytesMax())
+                .compact(connection.compact())
+                .build();
     }
 
     private static Duration min(Duration one, Duration other) {
@@ -130,11 +134,12 @@ final class ClientRuntime implements AutoCloseable {
 
     private static ThreadPoolExecutor inferenceThread() {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(INFERENCES_WAITING_MAX), task -> {
-                    Thread thread = new Thread(task, NAME + "-inference");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(INFERENCES_WAITING_MAX),
+                Threads.daemon(NAME + "-inference"));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }
@@ -171,7 +176,7 @@ final class ClientRuntime implements AutoCloseable {
         return keeper;
     }
 
-    Timer timer() {
+    Scheduler timer() {
         return timer;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,12 +16,12 @@ final class CoalescingTask {
     private static final Duration AGAIN = Duration.ofMillis(100);
 
     private final ExecutorService thread;
-    private final Timer timer;
+    private final Scheduler timer;
     private final Runnable task;
     private final AtomicBoolean waiting = new AtomicBoolean();
     private volatile boolean ended;
 
-    CoalescingTask(ExecutorService thread, Timer timer, Runnable task) {
+    CoalescingTask(ExecutorService thread, Scheduler timer, Runnable task) {
         this.thread = thread;
         this.timer = timer;
         this.task = task;

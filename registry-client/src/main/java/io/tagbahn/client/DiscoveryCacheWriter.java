@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,21 +20,18 @@ final class DiscoveryCacheWriter {
 
     private final DiscoveryCache answers;
     private final DiscoveryCacheFile file;
-    private final Timer timer;
+    private final Scheduler timer;
     private final ThreadPoolExecutor thread;
     private boolean failing; // one save at a time touches these
     private long saved;
 
-    DiscoveryCacheWriter(DiscoveryCache answers, DiscoveryCacheFile file, Timer timer, String threadName) {
+    DiscoveryCacheWriter(DiscoveryCache answers, DiscoveryCacheFile file, Scheduler timer, String threadName) {
         this.answers = answers;
         this.file = file;
         this.timer = timer;
         // A save that would begin while another one runs is left to the next time.
-        this.thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            Thread made = new Thread(task, threadName);
-            made.setDaemon(true);
-            return made;
-        });
+        this.thread =
+                new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.daemon(threadName));
     }
 
     /** Takes in what an earlier process has left, and saves from now on. */

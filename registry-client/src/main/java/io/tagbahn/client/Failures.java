@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -9,7 +10,6 @@ import io.tagbahn.model.Signal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,16 +23,9 @@ final class Failures {
 
     private Failures() {}
 
-    static Throwable unwrap(Throwable error) {
-        Throwable cause = error.getCause();
-        return (error instanceof CompletionException || error instanceof ExecutionException) && cause != null
-                ? unwrap(cause)
-                : error;
-    }
-
     /** The failure in the caller's terms; what is no {@link RegistryException} is a fault of the library. */
     static RegistryException of(Throwable error) {
-        Throwable cause = unwrap(error);
+        Throwable cause = Futures.cause(error);
         if (cause instanceof RejectedExecutionException) {
             return new Overloaded("more queries wait for inference than may", Signal.RETRY_AFTER, Optional.empty());
         }

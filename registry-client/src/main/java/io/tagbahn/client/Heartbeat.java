@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.LeaseGrant;
@@ -34,12 +35,12 @@ final class Heartbeat {
 
     private final RegistryCalls guard;
     private final RegistryClientConfig config;
-    private final Timer timer;
+    private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
     private final LeaseKeeper keeper;
 
-    private Optional<Timer.Scheduled> next = Optional.empty();
+    private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
     private int callsOut;
     private boolean failed;
@@ -49,7 +50,7 @@ final class Heartbeat {
     Heartbeat(
             RegistryCalls guard,
             RegistryClientConfig config,
-            Timer timer,
+            Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
             LeaseKeeper keeper) {
@@ -70,7 +71,7 @@ final class Heartbeat {
 
     void stop() {
         stopped = true;
-        next.ifPresent(Timer.Scheduled::cancel);
+        next.ifPresent(Scheduler.Scheduled::cancel);
         next = Optional.empty();
     }
 
@@ -165,7 +166,7 @@ final class Heartbeat {
         if (stopped || (next.isPresent() && nextAtNanos - atNanos <= 0)) {
             return;
         }
-        next.ifPresent(Timer.Scheduled::cancel);
+        next.ifPresent(Scheduler.Scheduled::cancel);
         nextAtNanos = atNanos;
         next = Optional.of(timer.after(delay, this::beat));
     }

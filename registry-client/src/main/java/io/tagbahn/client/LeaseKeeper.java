@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -61,7 +63,7 @@ final class LeaseKeeper {
     private final RegisteringCalls calls;
     private final Heartbeat heartbeat;
     private final RegistryClientConfig config;
-    private final Timer timer;
+    private final Scheduler timer;
     private final Callbacks callbacks;
     private final Generations generations;
     private final LongSupplier nanos;
@@ -74,7 +76,7 @@ final class LeaseKeeper {
     LeaseKeeper(
             RegistryCalls guard,
             RegistryClientConfig config,
-            Timer timer,
+            Scheduler timer,
             Callbacks callbacks,
             InstantSource clock,
             LongSupplier nanos,
@@ -160,7 +162,7 @@ final class LeaseKeeper {
             if (error == null) {
                 done.complete(null);
             } else {
-                done.completeExceptionally(Failures.unwrap(error));
+                done.completeExceptionally(Futures.cause(error));
             }
         }));
         if (!posted) {
@@ -213,7 +215,7 @@ final class LeaseKeeper {
                             log.warn(
                                     "{} could not be deregistered, its lease will lapse: {}",
                                     lease.wanted.instance().id().value(),
-                                    Failures.unwrap(error).getMessage());
+                                    Futures.cause(error).getMessage());
                         }
                         running[0]--;
                         endSome(rest, running, deadlineNanos, done);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import java.util.ArrayDeque;
@@ -47,7 +48,7 @@ final class LeaseState {
     /** Times in a row that the generation had to be raised above one that the registry knew. */
     int raises;
 
-    Optional<Timer.Scheduled> retry = Optional.empty();
+    Optional<Scheduler.Scheduled> retry = Optional.empty();
 
     private final Deque<Waiter> waiters = new ArrayDeque<>(); // generations ascend
 
@@ -63,7 +64,7 @@ final class LeaseState {
     }
 
     void cancelRetry() {
-        retry.ifPresent(Timer.Scheduled::cancel);
+        retry.ifPresent(Scheduler.Scheduled::cancel);
         retry = Optional.empty();
     }
 

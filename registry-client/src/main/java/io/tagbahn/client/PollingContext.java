@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -13,7 +14,7 @@ import java.util.random.RandomGenerator;
  * @param isClosed whether the client is
  */
 record PollingContext(
-        RegistryCalls guard, Timer timer, LongSupplier nanos, RandomGenerator random, BooleanSupplier isClosed) {
+        RegistryCalls guard, Scheduler timer, LongSupplier nanos, RandomGenerator random, BooleanSupplier isClosed) {
 
     /** Answers that come in quicker succession than this are not asked for: what changes meanwhile is told at once. */
     static final Duration PAUSE = Duration.ofMillis(50);

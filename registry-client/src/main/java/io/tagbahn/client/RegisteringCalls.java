@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
@@ -75,14 +76,14 @@ final class RegisteringCalls {
 
     CompletionStage<Void> deregister(LeaseRef lease, Duration timeout) {
         return guard.call(timeout, Criticality.CRITICAL, (node, context) -> node.deregister(lease, context))
-                .exceptionallyCompose(error -> Failures.unwrap(error) instanceof StaleGeneration
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration
                         ? CompletableFuture.completedFuture(null) // another process has taken its place already
                         : CompletableFuture.failedFuture(error));
     }
 
     /** What is wrong with a tag of a part, told by its place in the whole list. */
     private static Throwable whole(Throwable error, int tagsBefore) {
-        if (Failures.unwrap(error) instanceof InvalidArgument invalid) {
+        if (Futures.cause(error) instanceof InvalidArgument invalid) {
             Matcher field = TAG_FIELD.matcher(invalid.field());
             if (field.matches()) {
                 return invalid.at(

@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.RetryBudget;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.NotReady;
@@ -76,7 +77,7 @@ final class RegistryCalls {
     private final NodePicker nodes;
     private final CallConfig config;
     private final Supplier<CallContext> context;
-    private final Timer timer;
+    private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
     private final ClientCounters tally;
@@ -95,7 +96,7 @@ final class RegistryCalls {
             NodePicker nodes,
             CallConfig config,
             Supplier<CallContext> context,
-            Timer timer,
+            Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
             ClientCounters tally) {

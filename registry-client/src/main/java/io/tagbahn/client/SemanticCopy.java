@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPattern;
@@ -98,11 +100,8 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor singleThread(String name) {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-            Thread made = new Thread(task, name);
-            made.setDaemon(true);
-            return made;
-        });
+        return new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
     }
 
     /** Creates a copy that follows the registry's ontologies. It loads in the background; the first queries wait for it. */
@@ -208,7 +207,7 @@ public final class SemanticCopy implements AutoCloseable {
         return ready.thenRun(this::requireOntologies)
                 .thenCompose(done -> held(query)
                         .first()
-                        .exceptionallyCompose(error -> Failures.unwrap(error) instanceof InvalidArgument
+                        .exceptionallyCompose(error -> Futures.cause(error) instanceof InvalidArgument
                                 ? askedForHosts(query)
                                 : CompletableFuture.failedFuture(Failures.of(error))))
                 .thenApply(this::flagIfOutdated);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
@@ -45,7 +46,7 @@ final class TagHosts {
         return runtime.guard()
                 .call(deadline.ofCall(), Criticality.NORMAL, (node, context) -> node.tagDiscover(tags, context))
                 .exceptionallyCompose(error -> {
-                    Throwable cause = Failures.unwrap(error);
+                    Throwable cause = Futures.cause(error);
                     if (cause instanceof NoPeersAvailable) {
                         return CompletableFuture.completedFuture(new TagPeers(Map.of(), false));
                     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
@@ -227,7 +228,7 @@ final class ThriftNode implements RegistryNode {
             RpcClient through, String method, A arguments, Supplier<R> newResult, CallContext context) {
         return through.call(method, arguments, newResult, deadline(context))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                        Failures.unwrap(error) instanceof Overloaded full
+                        Futures.cause(error) instanceof Overloaded full
                                 ? new Unreachable("not sent: " + full.getMessage())
                                 : error));
     }

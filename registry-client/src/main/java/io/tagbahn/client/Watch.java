@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
@@ -137,7 +138,7 @@ public final class Watch implements AutoCloseable {
         private Optional<RegistryException> failure = Optional.empty();
         private volatile boolean ended;
 
-        Latest(Callbacks callbacks, Timer timer, WatchListener<A> listener) {
+        Latest(Callbacks callbacks, Scheduler timer, WatchListener<A> listener) {
             this.listener = listener;
             this.telling = callbacks.coalesced(timer, this::tellNewest);
         }

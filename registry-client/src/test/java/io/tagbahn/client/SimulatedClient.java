@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
@@ -76,7 +77,7 @@ final class SimulatedClient {
                     if (error == null) {
                         throw new AssertionError("succeeded with " + value);
                     }
-                    return Failures.unwrap(error);
+                    return Futures.cause(error);
                 })
                 .getNow(new AssertionError("no answer has come"));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -9,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** A timer whose time moves only when it is told to; tasks run on the caller's thread, in the order of their times. */
-final class SteppedTimer implements Timer, LongSupplier, InstantSource {
+final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
 
     private record Task(long atNanos, long order, Runnable runnable) {}
 

@@ -5,25 +5,29 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** How asynchronous answers are put together. */
+/** Static methods for working with {@link CompletionStage}. */
 public final class Futures {
 
     private Futures() {}
 
-    /** Completes when all have, whatever became of them. */
+    /** Returns a stage that completes normally once all given stages have completed, normally or not. */
     public static CompletionStage<Void> all(List<? extends CompletionStage<?>> stages) {
         CompletableFuture<Void> all = new CompletableFuture<>();
-        AtomicInteger open = new AtomicInteger(stages.size());
+        AtomicInteger remaining = new AtomicInteger(stages.size());
         for (CompletionStage<?> stage : stages) {
-            stage.handle((value, error) -> open.decrementAndGet() == 0 && all.complete(null));
+            stage.handle((value, error) -> remaining.decrementAndGet() == 0 && all.complete(null));
         }
         return stages.isEmpty() ? CompletableFuture.completedFuture(null) : all;
     }
 
-    /** What a stage failed with, without what later stages put around it. */
+    /** Returns the original failure, without any {@link CompletionException} or {@link ExecutionException} around it. */
     public static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = error.getCause();
+        return (error instanceof CompletionException || error instanceof ExecutionException) && cause != null
+                ? cause(cause)
+                : error;
     }
 }

@@ -2,16 +2,26 @@
 package io.tagbahn.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
-/** What is done later. Tasks are short; they run one at a time. */
-public interface Scheduler {
+/**
+ * Runs tasks one at a time, immediately or after a delay. Tasks must not block. State that only these tasks touch needs
+ * no locks.
+ */
+public interface Scheduler extends Executor {
 
-    /** Has a task run after a delay. */
+    /** A handle to a scheduled task. */
+    interface Scheduled {
+        /** Cancels the task. Has no effect if the task has started. */
+        void cancel();
+    }
+
+    /** Schedules a task to run once after the delay. */
     Scheduled after(Duration delay, Runnable task);
 
-    /** A task that waits for its time. */
-    interface Scheduled {
-        /** Has no effect on a task that has begun. */
-        void cancel();
+    /** Schedules a task to run after the tasks that are already due. */
+    @Override
+    default void execute(Runnable task) {
+        after(Duration.ZERO, task);
     }
 }

@@ -10,51 +10,78 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs scheduled tasks on one daemon thread. */
+/** A {@link Scheduler} with its own daemon thread. A task that throws is logged and does not affect others. Thread-safe. */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ThreadScheduler.class);
 
-    private final ScheduledThreadPoolExecutor executor;
-    private final UnaryOperator<Runnable> decorator;
-
-    public ThreadScheduler(String name) {
-        this(name, UnaryOperator.identity());
+    /** What happens to tasks once the scheduler is closed. */
+    public enum OnClose {
+        /** Interrupts the running task, and silently drops pending and new tasks. */
+        DISCARD,
+        /** Drops tasks that are not yet due, and rejects new ones with {@link RejectedExecutionException}. */
+        REJECT,
+        /** Runs pending tasks at their time, and new ones at once on the caller's thread, so that work in flight ends. */
+        DRAIN
     }
 
-    /** @param decorator wraps each task on the thread that schedules it, for example to propagate a trace span */
-    public ThreadScheduler(String name, UnaryOperator<Runnable> decorator) {
+    private final String name;
+    private final OnClose onClose;
+    private final UnaryOperator<Runnable> decorator;
+    private final ScheduledThreadPoolExecutor executor;
+
+    /** Creates a scheduler whose thread has the given name and starts with the first task. */
+    public ThreadScheduler(String name, OnClose onClose) {
+        this(name, onClose, UnaryOperator.identity());
+    }
+
+    /**
+     * Creates a scheduler that decorates its tasks.
+     *
+     * @param decorator applied to each task on the submitting thread, for example to propagate a trace span
+     */
+    public ThreadScheduler(String name, OnClose onClose, UnaryOperator<Runnable> decorator) {
+        this.name = name;
+        this.onClose = onClose;
         this.decorator = decorator;
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(1, Threads.daemon(name));
         executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(onClose == OnClose.DRAIN);
     }
 
     @Override
     public Scheduled after(Duration delay, Runnable task) {
+        Runnable decorated = decorator.apply(task);
         try {
-            Runnable decorated = decorator.apply(task);
-            Future<?> scheduled = executor.schedule(() -> runSafely(decorated), delay.toNanos(), TimeUnit.NANOSECONDS);
-            return () -> scheduled.cancel(false);
+            Future<?> future = executor.schedule(() -> runSafely(decorated), delay.toNanos(), TimeUnit.NANOSECONDS);
+            return () -> future.cancel(false);
         } catch (RejectedExecutionException e) {
-            return () -> {}; // closed: nothing is done any more
+            if (onClose == OnClose.REJECT) {
+                throw e;
+            }
+            if (onClose == OnClose.DRAIN) {
+                decorated.run();
+            }
+            return () -> {};
         }
     }
 
-    /** A task that fails is reported and must not end the others. */
-    private static void runSafely(Runnable task) {
+    /** Logs a failure, which the executor would otherwise hide in a future that nobody reads. */
+    private void runSafely(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            log.error("a task of the timer failed", e);
+            log.error("a task on {} failed", name, e);
         }
     }
 
+    /** Closes the scheduler without waiting for its thread to end. */
     @Override
     public void close() {
-        executor.shutdownNow();
+        if (onClose == OnClose.DISCARD) {
+            executor.shutdownNow();
+        } else {
+            executor.shutdown();
+        }
     }
 }

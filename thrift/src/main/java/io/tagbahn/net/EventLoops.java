@@ -11,9 +11,6 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.ThreadAwareExecutor;
-import io.tagbahn.rpc.Deadlines;
-import io.tagbahn.rpc.PollPause;
-import io.tagbahn.rpc.RpcLimits;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -33,6 +30,7 @@ public final class EventLoops implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(5);
+    private static final int THREADS_MAX = 1024;
 
     /** Host names looked up at a time: one that hangs does not hold up another. */
     private static final int LOOKUP_THREADS_MAX = 4;
@@ -44,20 +42,17 @@ public final class EventLoops implements AutoCloseable {
 
     private final MultiThreadIoEventLoopGroup group;
     private final LongSupplier nanoTicker;
-    private final Map<EventLoop, Deadlines> deadlines = new ConcurrentHashMap<>();
     private final Map<ThreadAwareExecutor, LoopTimes> times = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor lookupThreads;
     private final HostLookup hostLookup;
-    private final PollPause pause;
 
-    private EventLoops(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
-        this.pause = pause;
+    private EventLoops(String name, int threads, LongSupplier nanoTicker) {
         this.nanoTicker = nanoTicker;
         IoHandlerFactory nio = NioIoHandler.newFactory();
         this.group = new Group(threads, new DefaultThreadFactory(name, true), loop -> {
             LoopTimes timesOfLoop = new LoopTimes(nanoTicker);
             times.put(loop, timesOfLoop);
-            return new TimedIo(nio.newHandler(loop), timesOfLoop, pause);
+            return new TimedIo(nio.newHandler(loop), timesOfLoop);
         });
         this.lookupThreads = new ThreadPoolExecutor(
                 LOOKUP_THREADS_MAX,
@@ -78,13 +73,10 @@ public final class EventLoops implements AutoCloseable {
      * @param nanoTicker monotonic nanoseconds, {@code System::nanoTime}
      */
     public static EventLoops start(String name, int threads, LongSupplier nanoTicker) {
-        return start(name, threads, nanoTicker, PollPause.none());
-    }
-
-    /** Starts loops that pause at times. */
-    public static EventLoops start(String name, int threads, LongSupplier nanoTicker, PollPause pause) {
-        RpcLimits.check("threads", threads, 1, 1024);
-        return new EventLoops(name, threads, nanoTicker, pause);
+        if (threads < 1 || threads > THREADS_MAX) {
+            throw new IllegalArgumentException("threads must be between 1 and " + THREADS_MAX + ", got " + threads);
+        }
+        return new EventLoops(name, threads, nanoTicker);
     }
 
     /** The loops themselves, for servers of other protocols. */
@@ -92,18 +84,9 @@ public final class EventLoops implements AutoCloseable {
         return group;
     }
 
-    /** The deadlines kept by the loop whose turn it is. */
-    public Deadlines nextDeadlines() {
-        return deadlines.computeIfAbsent(group.next(), loop -> new Deadlines(loop, nanoTicker));
-    }
-
     /** What a loop of these does with its time. */
     public LoopTimes times(EventLoop loop) {
         return Objects.requireNonNull(times.get(loop));
-    }
-
-    public PollPause pause() {
-        return pause;
     }
 
     public HostLookup hostLookup() {

@@ -18,7 +18,6 @@ public final class LoopTimes {
     private final LongSupplier nanoTicker;
     private long round;
     private long idleNanos;
-    private long sleptNanos;
     private long roundNanos;
     private long polledNanos;
     private long polledBeforeNanos;
@@ -51,19 +50,12 @@ public final class LoopTimes {
         return round;
     }
 
-    /** How long the loop slept in the round that ended last. */
-    long sleptNanos() {
-        return sleptNanos;
-    }
-
-    /** @return when that is */
-    long roundBegins() {
+    void roundBegins() {
         round++;
         polling = true;
         roundNanos = nanoTicker.getAsLong();
         polledBeforeNanos = polledNanos;
         working = false;
-        return roundNanos;
     }
 
     /**
@@ -77,7 +69,7 @@ public final class LoopTimes {
     /** @param activeNanos of this round, for which bytes were read and calls served */
     void roundEnded(long activeNanos) {
         long nowNanos = nanoTicker.getAsLong();
-        sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
+        long sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
         polledNanos = roundNanos + sleptNanos;
         idleNanos += sleptNanos;
         polling = false;

@@ -1,28 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
 
-/** One log line a second for an event that others can cause as often as they like; the rest is counted. */
+/**
+ * Logs at most one line per interval, for an event that a remote party can trigger at will. Each line reports how many
+ * were suppressed since the previous one. Thread-safe.
+ */
 public final class RateLimitedLog {
 
-    private static final long INTERVAL_NANOS = 1_000_000_000L;
-
+    private final Logger log;
+    private final long intervalNanos;
     private final LongSupplier nanoTicker;
     private final AtomicLong nextNanos;
     private final AtomicLong suppressed = new AtomicLong();
 
-    public RateLimitedLog(LongSupplier nanoTicker) {
+    public RateLimitedLog(Logger log, Duration interval, LongSupplier nanoTicker) {
+        this.log = log;
+        this.intervalNanos = interval.toNanos();
         this.nanoTicker = nanoTicker;
         nextNanos = new AtomicLong(nanoTicker.getAsLong());
     }
 
-    /** How many lines were left out since the last one; -1 where this one is to be left out too. */
+    /** Logs a warning, unless a line was logged within the interval. */
+    public void warn(String message) {
+        long count = take();
+        if (count >= 0) {
+            log.warn("{} ({} similar messages suppressed)", message, count);
+        }
+    }
+
+    /**
+     * Claims this interval's line, for a caller that logs it itself.
+     *
+     * @return the number of lines suppressed since the previous one, or -1 if this one must be suppressed too
+     */
     public long take() {
         long now = nanoTicker.getAsLong();
         long next = nextNanos.get();
-        if (now - next < 0 || !nextNanos.compareAndSet(next, now + INTERVAL_NANOS)) {
+        if (now - next < 0 || !nextNanos.compareAndSet(next, now + intervalNanos)) {
             suppressed.incrementAndGet();
             return -1;
         }

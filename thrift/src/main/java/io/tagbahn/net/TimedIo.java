@@ -5,21 +5,15 @@ import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
-import io.tagbahn.rpc.PollPause;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
-/** The polling of an event loop, with a look at the clock before and behind it, and its {@link PollPause}. */
+/** The polling of an event loop, with a look at the clock before and behind it. */
 final class TimedIo implements IoHandler {
 
     private final IoHandler io;
     private final LoopTimes times;
-    private final PollPause pause;
     private final Timed timed = new Timed();
-    private volatile @Nullable Thread pausing;
 
-    TimedIo(IoHandler io, LoopTimes times, PollPause pause) {
-        this.pause = pause;
+    TimedIo(IoHandler io, LoopTimes times) {
         this.io = io;
         this.times = times;
     }
@@ -33,26 +27,13 @@ final class TimedIo implements IoHandler {
     public int run(IoHandlerContext context) {
         timed.context = context;
         timed.activeNanos = 0;
-        long nowNanos = times.roundBegins();
+        times.roundBegins();
         timed.maySleep = times.maySleep();
-        long pauseNanos = pause.nanos(times.sleptNanos(), nowNanos);
-        if (pauseNanos > 0) {
-            pause(pauseNanos);
-        }
         try {
             return io.run(timed);
         } finally {
             times.roundEnded(timed.activeNanos);
         }
-    }
-
-    /** Timers may be late by it, tasks are not: one that comes after the look at them finds the thread, and wakes it. */
-    private void pause(long nanos) {
-        pausing = Thread.currentThread();
-        if (timed.canBlock()) {
-            LockSupport.parkNanos(nanos);
-        }
-        pausing = null;
     }
 
     @Override
@@ -73,7 +54,6 @@ final class TimedIo implements IoHandler {
     @Override
     public void wakeup() {
         io.wakeup();
-        LockSupport.unpark(pausing);
     }
 
     @Override

@@ -3,19 +3,32 @@ package io.tagbahn.rpc;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the calls of one event loop at their deadlines; ticks only while there are any. */
-public final class Deadlines {
+final class Deadlines {
+
+    /** One instance per running loop, shared by all its client connections. */
+    private static final Map<EventLoop, Deadlines> BY_LOOP = new ConcurrentHashMap<>();
 
     private final EventLoop loop;
     private final LongSupplier nanoTicker;
     private final DeadlineWheel wheel;
     private @Nullable Future<?> tick;
 
-    public Deadlines(EventLoop loop, LongSupplier nanoTicker) {
+    /** Returns the deadlines of a loop. They are discarded when the loop terminates. Thread-safe. */
+    static Deadlines of(EventLoop loop, LongSupplier nanoTicker) {
+        return BY_LOOP.computeIfAbsent(loop, unused -> {
+            loop.terminationFuture().addListener(terminated -> BY_LOOP.remove(loop));
+            return new Deadlines(loop, nanoTicker);
+        });
+    }
+
+    private Deadlines(EventLoop loop, LongSupplier nanoTicker) {
         this.loop = loop;
         this.nanoTicker = nanoTicker;
         wheel = new DeadlineWheel(nanoTicker.getAsLong());

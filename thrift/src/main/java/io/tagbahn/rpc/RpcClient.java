@@ -41,7 +41,6 @@ public final class RpcClient implements AutoCloseable {
     private final RpcClientConfig config;
     private final Optional<TlsProvider> tls;
     private final LongSupplier nanoTicker;
-    private final PollPause pause;
     private final RandomGenerator random;
     private final ClientConnection[] connections;
     private final AtomicInteger turn = new AtomicInteger();
@@ -60,10 +59,10 @@ public final class RpcClient implements AutoCloseable {
         this.config = config;
         this.random = random;
         nanoTicker = loops.nanoTicker();
-        pause = loops.pause();
         connections = new ClientConnection[config.connections()];
         for (int i = 0; i < connections.length; i++) {
-            connections[i] = new ClientConnection(this, loops.nextDeadlines(), loops.hostLookup());
+            connections[i] =
+                    new ClientConnection(this, Deadlines.of(loops.group().next(), nanoTicker), loops.hostLookup());
         }
     }
 
@@ -141,7 +140,6 @@ public final class RpcClient implements AutoCloseable {
         int index = connections.length == 1 ? 0 : Math.floorMod(turn.getAndIncrement(), connections.length);
         ClientConnection connection = connections[index];
         long nowNanos = nanoTicker.getAsLong();
-        pause.called(method, nowNanos);
         PendingCall<R> call = new PendingCall<>(
                 method, arguments, newResult, nowNanos + deadline.toNanos(), connection.expiry, ended);
         connection.submit(call);

@@ -61,21 +61,32 @@ public record RpcClientConfig(
         RpcLimits.check("outboundBytesMax", outboundBytesMax, 2, 1 << 30);
     }
 
+    /** Returns the default values. */
     public static RpcClientConfig defaults() {
-        return new RpcClientConfig(
-                1,
-                Duration.ofSeconds(2),
-                Duration.ofMillis(50),
-                Duration.ofSeconds(2),
-                WhileDisconnected.WAIT,
-                10_000,
-                16_384_000,
-                16_384_000,
-                1_000_000,
-                32,
-                1 << 20,
-                false,
-                true);
+        return builder().build();
+    }
+
+    /** Returns a builder that starts from the default values. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Returns a builder that starts from these values. */
+    public Builder toBuilder() {
+        return builder()
+                .connections(connections)
+                .connectTimeout(connectTimeout)
+                .reconnectDelayMin(reconnectDelayMin)
+                .reconnectDelayMax(reconnectDelayMax)
+                .whileDisconnected(whileDisconnected)
+                .callsPendingMax(callsPendingMax)
+                .frameBytesMax(frameBytesMax)
+                .stringBytesMax(stringBytesMax)
+                .containerEntriesMax(containerEntriesMax)
+                .depthMax(depthMax)
+                .outboundBytesMax(outboundBytesMax)
+                .compact(compact)
+                .framed(framed);
     }
 
     WireForm form() {
@@ -86,224 +97,106 @@ public record RpcClientConfig(
         return new MessageLimits(frameBytesMax, stringBytesMax, containerEntriesMax, depthMax);
     }
 
-    public RpcClientConfig withConnections(int value) {
-        return new RpcClientConfig(
-                value,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+    /** Builds {@link RpcClientConfig}, which documents each value. */
+    public static final class Builder {
 
-    public RpcClientConfig withConnectTimeout(Duration value) {
-        return new RpcClientConfig(
-                connections,
-                value,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        private int connections = 1;
+        private Duration connectTimeout = Duration.ofSeconds(2);
+        private Duration reconnectDelayMin = Duration.ofMillis(50);
+        private Duration reconnectDelayMax = Duration.ofSeconds(2);
+        private WhileDisconnected whileDisconnected = WhileDisconnected.WAIT;
+        private int callsPendingMax = 10_000;
+        private int frameBytesMax = 16_384_000;
+        private int stringBytesMax = 16_384_000;
+        private int containerEntriesMax = 1_000_000;
+        private int depthMax = 32;
+        private int outboundBytesMax = 1 << 20;
+        private boolean compact = false;
+        private boolean framed = true;
 
-    public RpcClientConfig withReconnectDelayMin(Duration value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                value,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        private Builder() {}
 
-    public RpcClientConfig withReconnectDelayMax(Duration value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                value,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder connections(int value) {
+            connections = value;
+            return this;
+        }
 
-    public RpcClientConfig withWhileDisconnected(WhileDisconnected value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                value,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder connectTimeout(Duration value) {
+            connectTimeout = value;
+            return this;
+        }
 
-    public RpcClientConfig withCallsPendingMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                value,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder reconnectDelayMin(Duration value) {
+            reconnectDelayMin = value;
+            return this;
+        }
 
-    public RpcClientConfig withFrameBytesMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                value,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder reconnectDelayMax(Duration value) {
+            reconnectDelayMax = value;
+            return this;
+        }
 
-    public RpcClientConfig withStringBytesMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                value,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder whileDisconnected(WhileDisconnected value) {
+            whileDisconnected = value;
+            return this;
+        }
 
-    public RpcClientConfig withContainerEntriesMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                value,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder callsPendingMax(int value) {
+            callsPendingMax = value;
+            return this;
+        }
 
-    public RpcClientConfig withDepthMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                value,
-                outboundBytesMax,
-                compact,
-                framed);
-    }
+        public Builder frameBytesMax(int value) {
+            frameBytesMax = value;
+            return this;
+        }
 
-    public RpcClientConfig withOutboundBytesMax(int value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                value,
-                compact,
-                framed);
-    }
+        public Builder stringBytesMax(int value) {
+            stringBytesMax = value;
+            return this;
+        }
 
-    public RpcClientConfig withCompact(boolean value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                value,
-                framed);
-    }
+        public Builder containerEntriesMax(int value) {
+            containerEntriesMax = value;
+            return this;
+        }
 
-    public RpcClientConfig withFramed(boolean value) {
-        return new RpcClientConfig(
-                connections,
-                connectTimeout,
-                reconnectDelayMin,
-                reconnectDelayMax,
-                whileDisconnected,
-                callsPendingMax,
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                outboundBytesMax,
-                compact,
-                value);
+        public Builder depthMax(int value) {
+            depthMax = value;
+            return this;
+        }
+
+        public Builder outboundBytesMax(int value) {
+            outboundBytesMax = value;
+            return this;
+        }
+
+        public Builder compact(boolean value) {
+            compact = value;
+            return this;
+        }
+
+        public Builder framed(boolean value) {
+            framed = value;
+            return this;
+        }
+
+        /** @throws IllegalArgumentException if a value is out of range */
+        public RpcClientConfig build() {
+            return new RpcClientConfig(
+                    connections,
+                    connectTimeout,
+                    reconnectDelayMin,
+                    reconnectDelayMax,
+                    whileDisconnected,
+                    callsPendingMax,
+                    frameBytesMax,
+                    stringBytesMax,
+                    containerEntriesMax,
+                    depthMax,
+                    outboundBytesMax,
+                    compact,
+                    framed);
+        }
     }
 }

@@ -56,20 +56,31 @@ public record RpcLimits(
         check("idleTimeout", idleTimeout);
     }
 
+    /** Returns the default values. */
     public static RpcLimits defaults() {
-        return new RpcLimits(
-                16_384_000,
-                16_384_000,
-                1_000_000,
-                32,
-                10_000,
-                1_024,
-                65_536,
-                256L << 20,
-                1 << 20,
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(30),
-                Duration.ofMinutes(10));
+        return builder().build();
+    }
+
+    /** Returns a builder that starts from the default values. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Returns a builder that starts from these values. */
+    public Builder toBuilder() {
+        return builder()
+                .frameBytesMax(frameBytesMax)
+                .stringBytesMax(stringBytesMax)
+                .containerEntriesMax(containerEntriesMax)
+                .depthMax(depthMax)
+                .connectionsMax(connectionsMax)
+                .callsInFlightPerConnectionMax(callsInFlightPerConnectionMax)
+                .callsInFlightMax(callsInFlightMax)
+                .inboundBytesMax(inboundBytesMax)
+                .outboundBytesMax(outboundBytesMax)
+                .firstFrameTimeout(firstFrameTimeout)
+                .stalledFrameTimeout(stalledFrameTimeout)
+                .idleTimeout(idleTimeout);
     }
 
     public MessageLimits message() {
@@ -88,195 +99,99 @@ public record RpcLimits(
         }
     }
 
-    public RpcLimits withFrameBytesMax(int value) {
-        return new RpcLimits(
-                value,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+    /** Builds {@link RpcLimits}, which documents each value. */
+    public static final class Builder {
 
-    public RpcLimits withStringBytesMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                value,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        private int frameBytesMax = 16_384_000;
+        private int stringBytesMax = 16_384_000;
+        private int containerEntriesMax = 1_000_000;
+        private int depthMax = 32;
+        private int connectionsMax = 10_000;
+        private int callsInFlightPerConnectionMax = 1_024;
+        private int callsInFlightMax = 65_536;
+        private long inboundBytesMax = 256L << 20;
+        private int outboundBytesMax = 1 << 20;
+        private Duration firstFrameTimeout = Duration.ofSeconds(10);
+        private Duration stalledFrameTimeout = Duration.ofSeconds(30);
+        private Duration idleTimeout = Duration.ofMinutes(10);
 
-    public RpcLimits withContainerEntriesMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                value,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        private Builder() {}
 
-    public RpcLimits withDepthMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                value,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder frameBytesMax(int value) {
+            frameBytesMax = value;
+            return this;
+        }
 
-    public RpcLimits withConnectionsMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                value,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder stringBytesMax(int value) {
+            stringBytesMax = value;
+            return this;
+        }
 
-    public RpcLimits withCallsInFlightPerConnectionMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                value,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder containerEntriesMax(int value) {
+            containerEntriesMax = value;
+            return this;
+        }
 
-    public RpcLimits withCallsInFlightMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                value,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder depthMax(int value) {
+            depthMax = value;
+            return this;
+        }
 
-    public RpcLimits withInboundBytesMax(long value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                value,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder connectionsMax(int value) {
+            connectionsMax = value;
+            return this;
+        }
 
-    public RpcLimits withOutboundBytesMax(int value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                value,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder callsInFlightPerConnectionMax(int value) {
+            callsInFlightPerConnectionMax = value;
+            return this;
+        }
 
-    public RpcLimits withFirstFrameTimeout(Duration value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                value,
-                stalledFrameTimeout,
-                idleTimeout);
-    }
+        public Builder callsInFlightMax(int value) {
+            callsInFlightMax = value;
+            return this;
+        }
 
-    public RpcLimits withStalledFrameTimeout(Duration value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                value,
-                idleTimeout);
-    }
+        public Builder inboundBytesMax(long value) {
+            inboundBytesMax = value;
+            return this;
+        }
 
-    public RpcLimits withIdleTimeout(Duration value) {
-        return new RpcLimits(
-                frameBytesMax,
-                stringBytesMax,
-                containerEntriesMax,
-                depthMax,
-                connectionsMax,
-                callsInFlightPerConnectionMax,
-                callsInFlightMax,
-                inboundBytesMax,
-                outboundBytesMax,
-                firstFrameTimeout,
-                stalledFrameTimeout,
-                value);
+        public Builder outboundBytesMax(int value) {
+            outboundBytesMax = value;
+            return this;
+        }
+
+        public Builder firstFrameTimeout(Duration value) {
+            firstFrameTimeout = value;
+            return this;
+        }
+
+        public Builder stalledFrameTimeout(Duration value) {
+            stalledFrameTimeout = value;
+            return this;
+        }
+
+        public Builder idleTimeout(Duration value) {
+            idleTimeout = value;
+            return this;
+        }
+
+        /** @throws IllegalArgumentException if a value is out of range */
+        public RpcLimits build() {
+            return new RpcLimits(
+                    frameBytesMax,
+                    stringBytesMax,
+                    containerEntriesMax,
+                    depthMax,
+                    connectionsMax,
+                    callsInFlightPerConnectionMax,
+                    callsInFlightMax,
+                    inboundBytesMax,
+                    outboundBytesMax,
+                    firstFrameTimeout,
+                    stalledFrameTimeout,
+                    idleTimeout);
+        }
     }
 }

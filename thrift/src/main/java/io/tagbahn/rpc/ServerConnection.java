@@ -83,7 +83,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         answers = new ResponseQueue(channel, batch, this::form);
         clock = new ConnectionTimeouts(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
-        shared.loops.pause().hurry(clock.lastReadNanos());
     }
 
     @Override
@@ -130,9 +129,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
         cutter.trim();
-        if (cutter.partialBytes() > 0) {
-            shared.loops.pause().hurry(clock.lastReadNanos());
-        }
         accountMemory();
         flush();
     }
@@ -218,7 +214,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         begunNanos = refusing ? begunNanos : shared.nanoTicker.getAsLong();
         call.begunNanos = begunNanos;
         shared.counters.calls.increment();
-        shared.loops.pause().called(call.method, begunNanos);
         refusing = isRefused(call);
         if (refusing) {
             protocol.done();

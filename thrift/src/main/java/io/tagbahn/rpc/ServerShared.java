@@ -8,6 +8,7 @@ import io.tagbahn.net.RateLimitedLog;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 final class ServerShared {
 
     private static final Logger log = LoggerFactory.getLogger(RpcServer.class);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(1);
 
     final RpcService service;
     final RpcLimits limits;
@@ -66,9 +68,9 @@ final class ServerShared {
         messageLimits = limits.message();
         permits = new CallPermits(limits.callsInFlightMax());
         for (CloseReason reason : CloseReason.values()) {
-            closeLogs.put(reason, new RateLimitedLog(nanoTicker));
+            closeLogs.put(reason, new RateLimitedLog(log, LOG_INTERVAL, nanoTicker));
         }
-        failureLog = new RateLimitedLog(nanoTicker);
+        failureLog = new RateLimitedLog(log, LOG_INTERVAL, nanoTicker);
     }
 
     BufferProtocol protocol(boolean compactForm) {
@@ -90,7 +92,7 @@ final class ServerShared {
         RateLimitedLog budget = closeLogs.get(reason);
         long suppressed = budget == null ? -1 : budget.take();
         if (suppressed >= 0) {
-            log.info("closed {}: {}: {} ({} more since the last such line)", peer, reason, why, suppressed);
+            log.info("closed {}: {}: {} ({} similar messages suppressed)", peer, reason, why, suppressed);
         }
     }
 
@@ -98,7 +100,7 @@ final class ServerShared {
     void logFailure(String method, Throwable failure) {
         long suppressed = failureLog.take();
         if (suppressed >= 0) {
-            log.warn("{} failed ({} more since the last such line)", method, suppressed, failure);
+            log.warn("{} failed ({} similar messages suppressed)", method, suppressed, failure);
         }
     }
 }

@@ -129,9 +129,10 @@ class HostileBytesTest {
 
     @Test
     void thousandStrangersCostLittleMemoryAndNoCallOfOthers() throws Exception {
-        RpcLimits limits = RpcLimits.defaults()
-                .withFirstFrameTimeout(Duration.ofSeconds(5))
-                .withStalledFrameTimeout(Duration.ofSeconds(5));
+        RpcLimits limits = RpcLimits.builder()
+                .firstFrameTimeout(Duration.ofSeconds(5))
+                .stalledFrameTimeout(Duration.ofSeconds(5))
+                .build();
         List<byte[]> beginnings = beginnings();
         try (ServerCase node = new ServerCase(limits);
                 RpcClient good = node.client(RpcClientConfig.defaults())) {

@@ -59,7 +59,10 @@ class RpcCallsTest {
         return RpcClient.create(
                 loops,
                 server.address(),
-                RpcClientConfig.defaults().withCompact(form.compact()).withFramed(form.framed()),
+                RpcClientConfig.builder()
+                        .compact(form.compact())
+                        .framed(form.framed())
+                        .build(),
                 new SplittableRandom(1));
     }
 

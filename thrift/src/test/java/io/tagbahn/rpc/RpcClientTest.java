@@ -40,7 +40,9 @@ class RpcClientTest {
 
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final RpcClientConfig CONFIG = RpcClientConfig.defaults();
-    private static final RpcClientConfig FAIL = CONFIG.withWhileDisconnected(RpcClientConfig.WhileDisconnected.FAIL);
+    private static final RpcClientConfig FAIL = CONFIG.toBuilder()
+            .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
+            .build();
 
     private final EventLoops loops = EventLoops.start("rpc-test", 2, System::nanoTime);
 
@@ -151,7 +153,9 @@ class RpcClientTest {
     @Test
     void callsAboveTheLimitAreRefusedWithASignal() throws Exception {
         try (ServerSocket listener = listener();
-                RpcClient client = client(addressOf(listener), CONFIG.withCallsPendingMax(2))) {
+                RpcClient client = client(
+                        addressOf(listener),
+                        CONFIG.toBuilder().callsPendingMax(2).build())) {
             List<CompletableFuture<String>> calls = new ArrayList<>();
             calls.add(owners(client, "1", LONG));
             calls.add(owners(client, "2", LONG));
@@ -169,7 +173,9 @@ class RpcClientTest {
     @Test
     void connectionOnWhichNothingComesIsReplaced() throws Exception {
         try (ServerSocket listener = listener();
-                RpcClient client = client(addressOf(listener), CONFIG.withConnectTimeout(Duration.ofMillis(50)))) {
+                RpcClient client = client(
+                        addressOf(listener),
+                        CONFIG.toBuilder().connectTimeout(Duration.ofMillis(50)).build())) {
             listener.setSoTimeout((int) LONG.toMillis());
             CompletableFuture<String> unanswered = owners(client, "x", Duration.ofMillis(100));
             CompletableFuture<String> patient = owners(client, "y", LONG);
@@ -283,7 +289,8 @@ class RpcClientTest {
     @Test
     void callThatIsTooLongIsNotSent() throws Exception {
         try (ServerCase node = new ServerCase(RpcLimits.defaults());
-                RpcClient client = node.client(CONFIG.withFrameBytesMax(1_000))) {
+                RpcClient client =
+                        node.client(CONFIG.toBuilder().frameBytesMax(1_000).build())) {
             assertThatThrownBy(() -> owners(client, "x".repeat(1_000), LONG).join())
                     .cause()
                     .isInstanceOf(RegistryFault.class);
@@ -310,7 +317,7 @@ class RpcClientTest {
     @Test
     void callsShareSeveralConnections() throws Exception {
         try (ServerCase node = new ServerCase(RpcLimits.defaults());
-                RpcClient client = node.client(CONFIG.withConnections(3))) {
+                RpcClient client = node.client(CONFIG.toBuilder().connections(3).build())) {
             List<CompletableFuture<String>> calls = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 calls.add(owners(client, "t" + i, LONG));

@@ -77,7 +77,7 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void nestingIsAllowedUpToTheLimit(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withDepthMax(8));
+        try (ServerCase node = new ServerCase(LIMITS.toBuilder().depthMax(8).build());
                 RawClient raw = node.raw()) {
             raw.send(nested(form, 7));
             assertThat(raw.receive(form).owner()).isEqualTo("x");
@@ -97,7 +97,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void stringsAreAllowedUpToTheLimit(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withStringBytesMax(100));
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().stringBytesMax(100).build());
                 RawClient raw = node.raw()) {
             raw.send(RawClient.owners(form, 1, "x".repeat(100)));
             assertThat(raw.receive(form).owner()).hasSize(100);
@@ -108,7 +109,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void entriesOfContainersAreAllowedUpToTheLimit(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withContainerEntriesMax(100));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().containerEntriesMax(100).build());
                 RpcClient client = node.client(RpcClientConfig.defaults());
                 RawClient raw = node.raw()) {
             TagDiscoveryQuery query = new TagDiscoveryQuery(Collections.nCopies(100, "x"));
@@ -130,7 +132,8 @@ class RpcServerLimitsTest {
     @EnumSource
     void messagesAreAllowedUpToTheFrameLimit(WireForm form) throws Exception {
         int overhead = RawClient.owners(form, 1, "x".repeat(900)).length - 900 - (form.framed() ? 4 : 0);
-        try (ServerCase node = new ServerCase(LIMITS.withFrameBytesMax(1000 + overhead));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().frameBytesMax(1000 + overhead).build());
                 RawClient raw = node.raw()) {
             raw.send(RawClient.owners(form, 1, "x".repeat(900)));
             assertThat(raw.receive(form).owner()).hasSize(900);
@@ -142,7 +145,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void answersAboveTheFrameLimitBecomeAnError(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withFrameBytesMax(100_000));
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().frameBytesMax(100_000).build());
                 RawClient raw = node.raw()) {
             raw.send(RawClient.owners(form, 1, "large 100000"));
             RawClient.Reply reply = raw.receive(form);
@@ -177,7 +181,8 @@ class RpcServerLimitsTest {
 
     @Test
     void connectionsAboveTheLimitAreClosedAndTheOthersServed() throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withConnectionsMax(2));
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().connectionsMax(2).build());
                 RawClient first = node.raw();
                 RawClient second = node.raw()) {
             await().until(() -> node.server.stats().connectionsOpen() == 2);
@@ -201,7 +206,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void connectionWithAllItsCallsInFlightWaitsWithTheNext(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withCallsInFlightPerConnectionMax(3));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().callsInFlightPerConnectionMax(3).build());
                 RawClient raw = node.raw()) {
             for (int i = 0; i < 10; i++) {
                 raw.send(RawClient.owners(form, i, "hold " + i));
@@ -219,7 +225,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void connectionsTakeTurnsWhereAllCallsAreInFlight(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withCallsInFlightMax(2));
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().callsInFlightMax(2).build());
                 RawClient first = node.raw();
                 RawClient second = node.raw();
                 RawClient third = node.raw()) {
@@ -241,7 +248,8 @@ class RpcServerLimitsTest {
 
     @Test
     void messagesOnTheirWayAreBoundedInMemory() throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withInboundBytesMax(1 << 20));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().inboundBytesMax(1 << 20).build());
                 RawClient good = node.raw();
                 RawClient greedy = node.raw()) {
             byte[] call = RawClient.owners(WireForm.FRAMED_BINARY, 1, "x".repeat(3 << 20));
@@ -261,7 +269,8 @@ class RpcServerLimitsTest {
 
     @Test
     void connectionThatSaysNothingIsClosedAfterTheFirstFrameTimeout() throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withFirstFrameTimeout(SHORT));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().firstFrameTimeout(SHORT).build());
                 RawClient silent = node.raw();
                 RawClient half = node.raw();
                 RawClient begun = node.raw()) {
@@ -278,7 +287,8 @@ class RpcServerLimitsTest {
     @ParameterizedTest
     @EnumSource
     void messageThatComesByteByByteIsClosedAfterTheStalledFrameTimeout(WireForm form) throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withStalledFrameTimeout(SHORT));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().stalledFrameTimeout(SHORT).build());
                 RawClient raw = node.raw()) {
             raw.send(RawClient.owners(form, 1, "x"));
             assertThat(raw.receive(form).owner()).isEqualTo("x");
@@ -298,7 +308,8 @@ class RpcServerLimitsTest {
 
     @Test
     void idleConnectionIsClosedButNotOneWithACallInFlight() throws Exception {
-        try (ServerCase node = new ServerCase(LIMITS.withIdleTimeout(SHORT));
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().idleTimeout(SHORT).build());
                 RawClient idle = node.raw();
                 RawClient busy = node.raw()) {
             busy.send(RawClient.owners(WireForm.FRAMED_BINARY, 1, "hold"));
@@ -314,8 +325,10 @@ class RpcServerLimitsTest {
 
     @Test
     void peerThatDoesNotReadItsAnswersIsNotReadAndThenClosed() throws Exception {
-        try (ServerCase node = new ServerCase(
-                        LIMITS.withOutboundBytesMax(1 << 16).withStalledFrameTimeout(Duration.ofMillis(500)));
+        try (ServerCase node = new ServerCase(LIMITS.toBuilder()
+                        .outboundBytesMax(1 << 16)
+                        .stalledFrameTimeout(Duration.ofMillis(500))
+                        .build());
                 RawClient raw = node.raw()) {
             byte[] call = RawClient.owners(WireForm.FRAMED_BINARY, 1, "large 200000");
             for (int i = 0; i < 200; i++) {
@@ -331,7 +344,8 @@ class RpcServerLimitsTest {
         int calls = 300;
         String text = "hold" + "x".repeat(100_000);
         int outboundBytesMax = 1 << 20;
-        try (ServerCase node = new ServerCase(LIMITS.withOutboundBytesMax(outboundBytesMax));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().outboundBytesMax(outboundBytesMax).build());
                 RawClient raw = node.raw()) {
             raw.socket().setReceiveBufferSize(1 << 16);
             for (int i = 0; i < calls; i++) {
@@ -359,7 +373,8 @@ class RpcServerLimitsTest {
     @Test
     void closingSendsWhatWasHeldForASlowReader() throws Exception {
         String text = "hold" + "x".repeat(100_000);
-        try (ServerCase node = new ServerCase(LIMITS.withOutboundBytesMax(1 << 16));
+        try (ServerCase node = new ServerCase(
+                        LIMITS.toBuilder().outboundBytesMax(1 << 16).build());
                 RawClient raw = node.raw()) {
             for (int i = 0; i < 200; i++) {
                 raw.send(RawClient.owners(WireForm.FRAMED_BINARY, i, text));
@@ -409,10 +424,10 @@ class RpcServerLimitsTest {
 
     @Test
     void limitsOutsideTheirRangeAreRefusedWithIt() {
-        assertThatThrownBy(() -> LIMITS.withFrameBytesMax(0))
+        assertThatThrownBy(() -> LIMITS.toBuilder().frameBytesMax(0).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("frameBytesMax 0; 64..268435456 are allowed");
-        assertThatThrownBy(() -> LIMITS.withIdleTimeout(Duration.ZERO))
+        assertThatThrownBy(() -> LIMITS.toBuilder().idleTimeout(Duration.ZERO).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("idleTimeout PT0S");
     }

@@ -128,7 +128,7 @@ public final class LoadProcess implements AutoCloseable {
         return RpcClient.create(
                 loops,
                 InetSocketAddress.createUnresolved(address.host().toString(), address.port()),
-                RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX),
+                RpcClientConfig.builder().callsPendingMax(CALLS_PENDING_MAX).build(),
                 new SplittableRandom(seed));
     }
 

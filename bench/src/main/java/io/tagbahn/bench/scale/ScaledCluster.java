@@ -76,7 +76,7 @@ final class ScaledCluster implements AutoCloseable {
         return RpcClient.create(
                 loops,
                 address,
-                RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX),
+                RpcClientConfig.builder().callsPendingMax(CALLS_PENDING_MAX).build(),
                 new SplittableRandom(address.getPort()));
     }
 

@@ -112,7 +112,8 @@ public final class ThesisBench {
     }
 
     private void on(Setup setup, EventLoops loops, EchoProcess echoProcess, Consumer<ThesisRun> use) {
-        RpcClientConfig config = RpcClientConfig.defaults().withCallsPendingMax(CALLS_PENDING_MAX);
+        RpcClientConfig config =
+                RpcClientConfig.builder().callsPendingMax(CALLS_PENDING_MAX).build();
         try (RunningCluster cluster = starter.start(setup.nodes(), setup.replicas(), List.of());
                 RpcClient node = RpcClient.create(
                         loops, socket(cluster.nodes().get(0).address()), config, new SplittableRandom(1));

@@ -5,6 +5,7 @@ import io.tagbahn.bench.chaos.NodeOrder;
 import io.tagbahn.bench.chaos.StartedNode;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -70,9 +71,7 @@ public final class NodeProcess {
             Process process = builder.start();
             process.getOutputStream().close();
             NodeProcess node = new NodeProcess(id, log, process);
-            Thread reader = new Thread(node::read, "output-of-" + id);
-            reader.setDaemon(true);
-            reader.start();
+            Threads.daemon("output-of-" + id, node::read).start();
             return node;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start node " + id + ": " + e.getMessage(), e);

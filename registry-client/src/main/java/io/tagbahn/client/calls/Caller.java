@@ -2,6 +2,8 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
@@ -110,7 +112,7 @@ public final class Caller implements AutoCloseable {
         Objects.requireNonNull(config, "config");
         Objects.requireNonNull(kinds, "kinds");
         Objects.requireNonNull(listener, "listener");
-        CallTimerThread timer = new CallTimerThread("tagbahn-caller");
+        ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
         RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
         return started(feed, target, config, kinds, listener, timer, timer::close, System::nanoTime, random);
     }
@@ -121,7 +123,7 @@ public final class Caller implements AutoCloseable {
             CallerConfig config,
             Function<Throwable, FailureKind> kinds,
             CallListener listener,
-            CallTimer timer,
+            Scheduler timer,
             Runnable end,
             LongSupplier nanos,
             RandomGenerator random) {

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.RetryBudget;
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -29,7 +30,7 @@ record CallerContext(
         Backoff backoff,
         Function<Throwable, FailureKind> kinds,
         CallerCounters tally,
-        CallTimer timer,
+        Scheduler timer,
         LongSupplier nanos,
         RandomGenerator random,
         BooleanSupplier isClosed) {
@@ -39,7 +40,7 @@ record CallerContext(
             CallerConfig config,
             Function<Throwable, FailureKind> kinds,
             CallListener listener,
-            CallTimer timer,
+            Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
             BooleanSupplier isClosed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
@@ -14,8 +15,6 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /** What an attempt's failure says of the call and of its host. */
 public enum FailureKind {
@@ -35,7 +34,7 @@ public enum FailureKind {
      * exceptions of a mistaken program are {@link #CALLER_FAILED}. All others count as the host's.
      */
     public static FailureKind of(Throwable error) {
-        Throwable cause = unwrap(error);
+        Throwable cause = Futures.cause(error);
         if (cause instanceof NotSent
                 || cause instanceof Unreachable
                 || cause instanceof ConnectException
@@ -68,13 +67,5 @@ public enum FailureKind {
     /** Whether another host may be asked. */
     boolean mayGoElsewhere(Idempotency idempotency) {
         return this == NOT_SENT || this == REJECTED || (this == HOST_FAILED && idempotency == Idempotency.IDEMPOTENT);
-    }
-
-    /** The error without what stages and futures put around it. */
-    static Throwable unwrap(Throwable error) {
-        Throwable cause = error.getCause();
-        return (error instanceof CompletionException || error instanceof ExecutionException) && cause != null
-                ? unwrap(cause)
-                : error;
     }
 }

@@ -4,6 +4,8 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.calls.CallerCounters.Count;
 import io.tagbahn.client.calls.TrackedHost.FailureOrAnswer;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Overloaded;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,7 +113,7 @@ final class GuardedCall<T> {
             return;
         }
         Duration wait = shorter(parts.waitMax(), left());
-        CallTimer.Scheduled over = parts.timer().after(wait, () -> {
+        Scheduler.Scheduled over = parts.timer().after(wait, () -> {
             if (!given.isDone()) {
                 reject(
                         CallRejected.Reason.BULKHEAD,
@@ -134,7 +136,7 @@ final class GuardedCall<T> {
             next();
             return;
         }
-        CallTimer.Scheduled over = parts.timer()
+        Scheduler.Scheduled over = parts.timer()
                 .after(
                         left(),
                         () -> answer.completeExceptionally(
@@ -229,7 +231,7 @@ final class GuardedCall<T> {
                 throw e;
             }
             stage = made;
-            CallTimer.Scheduled over = blocking ? () -> {} : parts.timer().after(share, this::timedOut);
+            Scheduler.Scheduled over = blocking ? () -> {} : parts.timer().after(share, this::timedOut);
             made.whenComplete((value, error) -> {
                 over.cancel();
                 if (error == null) {
@@ -267,7 +269,7 @@ final class GuardedCall<T> {
         }
 
         private void failed(Throwable error) {
-            Throwable cause = FailureKind.unwrap(error);
+            Throwable cause = Futures.cause(error);
             boolean isOver = parts.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
             FailureKind said = kind(cause);
             // STOP is also what a host says that got to an attempt too late: another may be in time for the call.

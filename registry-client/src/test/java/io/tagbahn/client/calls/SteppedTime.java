@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 
 /** Time that passes when the test says so, and what was to be done in it, in order. */
-final class SteppedTime implements CallTimer, LongSupplier {
+final class SteppedTime implements Scheduler, LongSupplier {
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
@@ -38,8 +39,7 @@ public final class ThriftResults {
                 success.accept(result, value);
                 return result;
             }
-            Throwable cause =
-                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+            Throwable cause = Futures.cause(error);
             if (cause instanceof RegistryException refusal) {
                 return failed(result, refusal);
             }

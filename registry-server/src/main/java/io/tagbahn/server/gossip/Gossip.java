@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -75,11 +76,7 @@ public final class Gossip implements Membership {
         this.group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("gossip", true), NioIoHandler.newFactory());
         this.loop = group.next();
-        this.news = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "gossip-news");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.news = new ScheduledThreadPoolExecutor(1, Threads.daemon("gossip-news"));
         NodeRecord record = new NodeRecord(
                 self.id(),
                 self.peerAddress(),

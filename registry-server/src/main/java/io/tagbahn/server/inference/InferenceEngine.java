@@ -2,6 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Overloaded;
@@ -162,8 +163,7 @@ public final class InferenceEngine implements AutoCloseable {
     @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it but how long others wait
     private static ExecutorService threads(String name, int count, int waitingMax) {
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waitingMax), task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
+            Thread thread = Threads.daemon(name, task);
             // Seconds of work, beside lookups that take microseconds. The launcher has the JVM heed it.
             thread.setPriority(Thread.MIN_PRIORITY);
             return thread;

@@ -74,7 +74,8 @@ record ClusterStartup(
         NodeConfig config = basis.config();
         Node.Sources sources = basis.sources();
         Membership membership = membership(joining);
-        ThreadScheduler timer = opened.add(new ThreadScheduler("cluster-timer", Span::carried));
+        ThreadScheduler timer =
+                opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
         RpcClientConfig links = links();
         Cluster cluster = opened.add(new Cluster(
                 basis.id(),
@@ -105,12 +106,13 @@ record ClusterStartup(
 
     private RpcClientConfig links() {
         NodeConfig config = basis.config();
-        return RpcClientConfig.defaults()
-                .withCompact(true)
-                .withFrameBytesMax(config.rpc().limits().frameBytesMax())
-                .withCallsPendingMax(PEER_CALLS_MAX)
-                .withConnectTimeout(config.cluster().peerTimeout())
-                .withWhileDisconnected(RpcClientConfig.WhileDisconnected.FAIL);
+        return RpcClientConfig.builder()
+                .compact(true)
+                .frameBytesMax(config.rpc().limits().frameBytesMax())
+                .callsPendingMax(PEER_CALLS_MAX)
+                .connectTimeout(config.cluster().peerTimeout())
+                .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
+                .build();
     }
 
     private Replica connect(ClusterMember member, Membership membership, RpcClientConfig links) {

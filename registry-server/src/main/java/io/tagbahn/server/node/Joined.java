@@ -80,11 +80,6 @@ final class Joined {
         return limits == null || limits.take(caller);
     }
 
-    boolean gathersHeartbeats() {
-        Cluster found = cluster;
-        return found != null && found.coordinator().gathersHeartbeats();
-    }
-
     boolean othersHaveRoom() {
         Cluster found = cluster;
         return found != null && !found.isAlone();

@@ -98,11 +98,13 @@ final class MemberPort implements AutoCloseable {
             InetSocketAddress listen,
             RpcService methods) {
         RpcLimits usual = config.rpc().limits();
-        RpcLimits limits = usual.withConnectionsMax(config.joining().connectionsMax())
-                .withFirstFrameTimeout(
+        RpcLimits limits = usual.toBuilder()
+                .connectionsMax(config.joining().connectionsMax())
+                .firstFrameTimeout(
                         usual.firstFrameTimeout().compareTo(FIRST_FRAME_MAX) < 0
                                 ? usual.firstFrameTimeout()
-                                : FIRST_FRAME_MAX);
+                                : FIRST_FRAME_MAX)
+                .build();
         return keys.isPresent()
                 ? RpcServer.start(loops, listen, methods, limits, keys.get().accepting())
                 : RpcServer.start(loops, listen, methods, limits);

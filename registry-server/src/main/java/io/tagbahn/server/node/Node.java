@@ -161,7 +161,7 @@ public final class Node implements AutoCloseable {
                     sources.ticker(),
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(terms -> opened.add(new Tracing(terms, id, version())));
-            EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker(), joined::gathersHeartbeats));
+            EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(replica, meaning, meters));
             ThriftAdmission gate = new ThriftAdmission(door);
@@ -171,7 +171,9 @@ public final class Node implements AutoCloseable {
                     loops,
                     config.listen().socketAddress(),
                     ThriftMeter.metered(ofClients(publicMethods(config, gate, sources)), meters, sources.ticker()),
-                    config.rpc().limits().withConnectionsMax(connections.rpc()),
+                    config.rpc().limits().toBuilder()
+                            .connectionsMax(connections.rpc())
+                            .build(),
                     gate,
                     access.tls());
             opened.add(() -> server.close(config.drain()));

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
+import io.tagbahn.net.RateLimitedLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -13,6 +15,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import org.slf4j.LoggerFactory;
 
 /**
  * Datagrams under AES-256-GCM: a byte of the form, 12 bytes of nonce, the packet encrypted, 16 bytes of tag.
@@ -43,7 +46,7 @@ public final class AesGcmPackets extends PacketCipher {
     private final Cipher sealing;
     private final Cipher opening;
     private final ReplayWindow window = new ReplayWindow();
-    private final RareWarning warning;
+    private final RateLimitedLog warning;
     private long process;
     private long counter;
 
@@ -67,7 +70,7 @@ public final class AesGcmPackets extends PacketCipher {
         this.random = random;
         this.sealing = cipher();
         this.opening = cipher();
-        this.warning = new RareWarning(ticker);
+        this.warning = new RateLimitedLog(LoggerFactory.getLogger(AesGcmPackets.class), Duration.ofMinutes(1), ticker);
         this.process = random.nextLong();
         this.counter = counter;
     }
@@ -111,7 +114,7 @@ public final class AesGcmPackets extends PacketCipher {
     public Optional<byte[]> open(byte[] bytes) {
         if (bytes.length < OVERHEAD_BYTES || bytes.length > SEALED_BYTES_MAX || bytes[0] != SEALED) {
             count(PacketCounter.UNSEALED);
-            warning.say("datagrams come in that are not encrypted and were dropped:"
+            warning.warn("datagrams come in that are not encrypted and were dropped:"
                     + " from a node without cluster.keys-dir, or a stranger?");
             return Optional.empty();
         }
@@ -121,7 +124,7 @@ public final class AesGcmPackets extends PacketCipher {
                 .findFirst();
         if (packet.isEmpty()) {
             count(PacketCounter.UNOPENED);
-            warning.say("datagrams come in that no key in cluster.keys-dir opens:"
+            warning.warn("datagrams come in that no key in cluster.keys-dir opens:"
                     + " from a node with other keys or of another cluster, or a stranger?");
             return packet;
         }

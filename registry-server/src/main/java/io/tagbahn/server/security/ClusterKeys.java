@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.net.TlsProvider;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -51,11 +52,7 @@ public final class ClusterKeys implements AutoCloseable {
         this.state = state();
         this.keys = NodeKeys.read(directory, cluster, node);
         tell("uses");
-        this.watch = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "keys-watch");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.watch = new ScheduledThreadPoolExecutor(1, Threads.daemon("keys-watch"));
     }
 
     /**

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
+import io.tagbahn.net.RateLimitedLog;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
 
 /** Datagrams as they are, where nodes talk without keys. */
 public final class PlainPackets extends PacketCipher {
 
-    private final RareWarning warning;
+    private final RateLimitedLog warning;
 
     public PlainPackets(LongSupplier ticker) {
-        this.warning = new RareWarning(ticker);
+        this.warning = new RateLimitedLog(LoggerFactory.getLogger(PlainPackets.class), Duration.ofMinutes(1), ticker);
     }
 
     @Override
@@ -27,7 +30,7 @@ public final class PlainPackets extends PacketCipher {
     public Optional<byte[]> open(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] == SEALED) {
             count(PacketCounter.SEALED_ELSEWHERE);
-            warning.say("encrypted datagrams come in, and this node has no keys: is cluster.keys-dir missing here?");
+            warning.warn("encrypted datagrams come in, and this node has no keys: is cluster.keys-dir missing here?");
             return Optional.empty();
         }
         count(PacketCounter.TAKEN);

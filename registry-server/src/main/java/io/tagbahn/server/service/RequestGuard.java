@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -17,7 +18,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -218,13 +218,9 @@ public final class RequestGuard {
                 context.caller(),
                 context.from(),
                 what,
-                error == null ? "done" : cause(error).getClass().getSimpleName(),
+                error == null ? "done" : Futures.cause(error).getClass().getSimpleName(),
                 Optional.ofNullable(error)
-                        .map(told -> String.valueOf(cause(told).getMessage())))));
-    }
-
-    private static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+                        .map(told -> String.valueOf(Futures.cause(told).getMessage())))));
     }
 
     /** Whether a call shows a token that holds and may operate. */

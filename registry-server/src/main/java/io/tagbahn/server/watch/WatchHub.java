@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ public final class WatchHub implements AutoCloseable {
 
     /** @param cluster is asked like by any caller */
     public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker) {
-        this(cluster, terms, ticker, new ThreadScheduler("watches", Span::carried));
+        this(cluster, terms, ticker, new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
     }
 
     private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, ThreadScheduler thread) {
@@ -396,7 +396,7 @@ public final class WatchHub implements AutoCloseable {
         question.asking = false;
         long nowNanos = ticker.getAsLong();
         if (error != null || answer == null) {
-            failed(question, error == null ? unanswered() : cause(error));
+            failed(question, error == null ? unanswered() : Futures.cause(error));
         } else if (!answer.isKnown()) {
             failed(question, unanswered());
         } else {
@@ -441,10 +441,6 @@ public final class WatchHub implements AutoCloseable {
             question.degradedSinceNanos = nowNanos;
         }
         return nowNanos - question.degradedSinceNanos < DEGRADED.toNanos();
-    }
-
-    private static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     }
 
     private static NotReady unanswered() {

@@ -52,7 +52,7 @@ class ErrorsTest {
 
     @Test
     void timerGoesOnAfterAnError() throws Exception {
-        try (ThreadScheduler timer = new ThreadScheduler("errors")) {
+        try (ThreadScheduler timer = new ThreadScheduler("errors", ThreadScheduler.OnClose.DISCARD)) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             timer.after(Duration.ZERO, ErrorsTest::overflow);
             timer.after(Duration.ofMillis(1), () -> done.complete(true));

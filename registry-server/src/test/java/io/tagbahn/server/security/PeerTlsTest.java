@@ -84,8 +84,10 @@ final class PeerTlsTest {
                 })
                 .build();
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        RpcLimits limits =
-                RpcLimits.defaults().withFirstFrameTimeout(HANDSHAKE_MAX).withConnectionsMax(CONNECTIONS_MAX);
+        RpcLimits limits = RpcLimits.builder()
+                .firstFrameTimeout(HANDSHAKE_MAX)
+                .connectionsMax(CONNECTIONS_MAX)
+                .build();
         return opened(
                 tls.isPresent()
                         ? RpcServer.start(loops, free, service, limits, tls.get())
@@ -96,9 +98,10 @@ final class PeerTlsTest {
         return opened(RpcClient.create(
                 loops,
                 server.address(),
-                RpcClientConfig.defaults()
-                        .withConnectTimeout(Duration.ofSeconds(2))
-                        .withWhileDisconnected(RpcClientConfig.WhileDisconnected.FAIL),
+                RpcClientConfig.builder()
+                        .connectTimeout(Duration.ofSeconds(2))
+                        .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
+                        .build(),
                 tls,
                 new SplittableRandom(1)));
     }

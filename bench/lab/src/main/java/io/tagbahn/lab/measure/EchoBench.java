@@ -46,7 +46,7 @@ public final class EchoBench {
                     raw.messagesPerSecond(), raw.cpuMicrosPerMessage());
         }
         for (boolean compact : new boolean[] {false, true}) {
-            RpcClientConfig config = RpcClientConfig.defaults().withCompact(compact);
+            RpcClientConfig config = RpcClientConfig.builder().compact(compact).build();
             for (int i = 0; i < runs; i++) {
                 thrift(out, config, threads, connections, inFlight, duration);
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -60,8 +61,7 @@ final class WriteQueue implements StoreWriter {
         this.ticker = ticker;
         this.clock = clock;
         this.tick = tick;
-        this.thread = new Thread(this::run, "registry-writer");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("registry-writer", this::run);
     }
 
     private record Write<T>(Function<Now, T> work, long deadlineNanos, CompletableFuture<T> answer) {

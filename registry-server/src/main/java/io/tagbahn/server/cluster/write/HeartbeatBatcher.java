@@ -116,11 +116,6 @@ final class HeartbeatBatcher {
         return joined.votes;
     }
 
-    /** Whether heartbeats wait for others at this moment. */
-    boolean areWaiting() {
-        return open != null;
-    }
-
     private synchronized boolean isGathering(long nowNanos) {
         if (!gathering && nowNanos - countedFromNanos >= 0) {
             if (nowNanos - countedFromNanos > WAIT_NANOS) {

@@ -256,11 +256,6 @@ public final class WriteCoordinator {
                         .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
     }
 
-    /** Whether heartbeats come so densely that they wait for each other. */
-    public boolean gathersHeartbeats() {
-        return renewals.areWaiting();
-    }
-
     /** Lets nothing wait for the timer any more. */
     public void close() {
         renewals.close();

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.dns;
 
 import io.netty.channel.EventLoop;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.RegistryException;
@@ -9,7 +10,6 @@ import io.tagbahn.server.service.WatchService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +73,7 @@ final class NamesFollower {
 
     private void took(@Nullable CatalogPage page, @Nullable Throwable error) {
         if (page == null) {
-            Throwable cause =
-                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+            Throwable cause = Futures.cause(error);
             if (!(cause instanceof RegistryException)) {
                 log.error("the catalogue can't be read", cause);
             }

@@ -5,13 +5,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.edge.http.Events.Event;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +88,7 @@ final class EventStream implements StreamGroups.Waiter {
         if (ended) {
             return;
         }
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         Problems.Problem problem = cause instanceof RegistryException error ? Problems.of(error) : Problems.failed();
         String retry = cause instanceof Overloaded busy
                 ? "retry: " + busy.retryAfter().orElse(Duration.ofSeconds(1)).toMillis() + "\n"

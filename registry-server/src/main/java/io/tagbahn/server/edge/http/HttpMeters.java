@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.server.edge.CallMeters;
 import java.util.IdentityHashMap;
-import java.util.concurrent.CompletionException;
 
 /** Counts and times what is asked for over HTTP, by its route: never by what callers make up. */
 final class HttpMeters {
@@ -31,8 +31,7 @@ final class HttpMeters {
     }
 
     private CallMeters.Outcome failed(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof Overloaded overloaded) {
             meters.signalled(overloaded.signal());
         }

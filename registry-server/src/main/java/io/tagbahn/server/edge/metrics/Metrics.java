@@ -18,6 +18,7 @@ import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.server.edge.CallMeters;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,9 +41,7 @@ public final class Metrics implements AutoCloseable {
 
     /** Nobody has to wait for the series of the process but who reads them. */
     public Metrics() {
-        Thread thread = new Thread(ofTheProcess, "metrics-process");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon("metrics-process", ofTheProcess).start();
     }
 
     private JvmGcMetrics addProcess() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.metrics;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
@@ -50,7 +51,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private final Supplier<CompletionStage<?>> refresh;
 
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), MetricsResource::thread);
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("metrics"));
 
     /** Of the last answer; belongs to the writer. */
     private int lastBytes;
@@ -66,12 +67,6 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         this.entry = entry;
         this.refresh = refresh;
         writer.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "metrics");
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

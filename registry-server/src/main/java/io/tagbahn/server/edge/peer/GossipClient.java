@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.peer;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -120,13 +120,14 @@ public final class GossipClient implements Streams, SeedLookup {
     /** Asks at its public port, in the way in which this node's own works, then in the other. */
     private CompletionStage<HostPort> askSeed(HostPort seed) {
         return askSeed(seed, encryptsFirst).exceptionallyCompose(error -> {
-            Throwable cause = cause(error);
+            Throwable cause = Futures.cause(error);
             // What couldn't be connected to at all needs no second try.
             boolean otherWay = cause instanceof OutcomeUnknown || cause.getCause() instanceof SSLException;
             return otherWay
                     ? askSeed(seed, !encryptsFirst)
                             .exceptionallyCompose(same -> CompletableFuture.failedFuture(
-                                    cause(same) instanceof RegistryException told && !(told instanceof Unreachable)
+                                    Futures.cause(same) instanceof RegistryException told
+                                                    && !(told instanceof Unreachable)
                                             ? told
                                             : cause))
                     : CompletableFuture.failedFuture(error);
@@ -147,10 +148,6 @@ public final class GossipClient implements Streams, SeedLookup {
                 SEED_TIMEOUT);
     }
 
-    private static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-    }
-
     /** That this node is a seed itself says nothing while others that may have a cluster are silent. */
     private List<HostPort> found(List<Optional<HostPort>> answers) {
         boolean all = answers.stream().allMatch(Optional::isPresent);
@@ -166,7 +163,7 @@ public final class GossipClient implements Streams, SeedLookup {
             silent.remove(seed);
             return;
         }
-        Throwable cause = cause(error);
+        Throwable cause = Futures.cause(error);
         if (silent.add(seed)) {
             log.warn("seed {}: {}", seed, String.valueOf(cause.getMessage()));
         }
@@ -179,7 +176,7 @@ public final class GossipClient implements Streams, SeedLookup {
     private void noteMember(String member, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(member);
-        } else if (cause(error) instanceof Unauthorized why) {
+        } else if (Futures.cause(error) instanceof Unauthorized why) {
             if (silent.size() < REFUSALS_MAX && silent.add(member)) {
                 log.warn("the node at {} refuses this one: {}", member, why.getMessage());
             }
@@ -195,11 +192,12 @@ public final class GossipClient implements Streams, SeedLookup {
             Supplier<R> newResult,
             Function<R, V> value,
             Duration timeout) {
-        RpcClientConfig config = RpcClientConfig.defaults()
-                .withCompact(true)
-                .withConnectTimeout(timeout)
-                .withCallsPendingMax(1)
-                .withWhileDisconnected(RpcClientConfig.WhileDisconnected.FAIL);
+        RpcClientConfig config = RpcClientConfig.builder()
+                .compact(true)
+                .connectTimeout(timeout)
+                .callsPendingMax(1)
+                .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
+                .build();
         RpcClient client = RpcClient.create(
                 loops, InetSocketAddress.createUnresolved(to.host().toString(), to.port()), config, security, random);
         return client.call(method, arguments, newResult, timeout)

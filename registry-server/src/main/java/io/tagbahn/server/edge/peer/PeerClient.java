@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.peer;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.OutcomeUnknown;
@@ -314,8 +315,7 @@ public final class PeerClient implements RemoteReplica {
         CompletionStage<V> answer = client.call(method, sent, newResult, left).handle((result, error) -> {
             note(error, then, left.toNanos(), deadlineNanos);
             if (error != null) {
-                throw new CompletionException(
-                        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+                throw new CompletionException(Futures.cause(error));
             }
             WireErrors.error(result).ifPresent(refusal -> {
                 throw refusal;
@@ -333,7 +333,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     private void note(@Nullable Throwable error, StallDetector.Sent then, long allowedNanos, long deadlineNanos) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = error == null ? null : Futures.cause(error);
         if (cause == null || cause instanceof RegistryFault) {
             silence.heard();
         } else if (cause instanceof OutcomeUnknown || cause instanceof Unreachable) {

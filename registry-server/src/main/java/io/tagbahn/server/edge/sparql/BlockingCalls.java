@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -31,10 +32,7 @@ final class BlockingCalls {
                     Signal.RETRY_AFTER,
                     Optional.of(Duration.ofSeconds(1)));
         } catch (ExecutionException e) {
-            Throwable cause =
-                    e.getCause() instanceof java.util.concurrent.CompletionException inner && inner.getCause() != null
-                            ? inner.getCause()
-                            : e.getCause();
+            Throwable cause = Futures.cause(e);
             if (cause instanceof RegistryException known) {
                 throw known;
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
@@ -84,8 +85,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
 
     @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it but how long others wait
     private static Thread thread(Runnable work, int number) {
-        Thread thread = new Thread(work, "sparql-" + number);
-        thread.setDaemon(true);
+        Thread thread = Threads.daemon("sparql-" + number, work);
         thread.setPriority(Thread.MIN_PRIORITY);
         return thread;
     }

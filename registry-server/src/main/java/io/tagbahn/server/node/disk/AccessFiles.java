@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.access.Token;
@@ -48,11 +49,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         this.file = folder.resolve("tokens");
         this.tls = tls;
         this.inbox = TokenInbox.of(dataDirectory);
-        this.executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "access-keeper");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = new ScheduledThreadPoolExecutor(1, Threads.daemon("access-keeper"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
             TokenInbox.makePrivate(folder, Files.getOwner(dataDirectory));

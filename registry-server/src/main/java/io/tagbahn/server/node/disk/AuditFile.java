@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
 import java.io.IOException;
@@ -39,11 +40,7 @@ public final class AuditFile implements Audit, AutoCloseable {
     private final long bytesMax;
     private final int filesMax;
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-                Thread thread = new Thread(task, "audit");
-                thread.setDaemon(true);
-                return thread;
-            });
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("audit"));
 
     public AuditFile(Path file) {
         this(file, BYTES_USUAL, FILES_USUAL);

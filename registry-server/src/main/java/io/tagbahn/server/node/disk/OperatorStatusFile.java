@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.RegistryFault;
@@ -47,11 +48,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
 
     public OperatorStatusFile(Path file) {
         this.file = file;
-        this.writer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "operator-status-file");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.writer = Executors.newSingleThreadExecutor(Threads.daemon("operator-status-file"));
     }
 
     /** @throws UncheckedIOException if the file exists but is unreadable; an override must never be lost silently */

@@ -83,17 +83,6 @@ class HeartbeatBatcherTest {
     }
 
     @Test
-    void heartbeatsAreSaidToWaitOnlyWhileTheyDo() {
-        List<Boolean> said = new ArrayList<>();
-        for (long millis : new long[] {1, 530, 1_500}) {
-            time.after(Duration.ofMillis(millis), () -> said.add(renewals.areWaiting()));
-        }
-        beatForASecond(2_000, SECOND);
-
-        assertThat(said).containsExactly(false, true, false);
-    }
-
-    @Test
     void leasesWithTheLongestIdsFitIntoTheShortestMessage() {
         for (int i = 0; i < 1_000; i++) {
             InstanceId id = new InstanceId(("%0" + InstanceId.BYTES_MAX + "d").formatted(i));
