@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-bench</artifactId>
   <name>Tagbahn bench</name>
-  <description>Measurements: echo floor, lookups, scale.</description>
+  <description>The scenarios that tagbahn bench runs.</description>
 
   <properties>
     <module.name>io.tagbahn.bench</module.name>

@@ -114,7 +114,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Dated at the start of the build: the launcher compares the sources with it. -->
+            <!-- Records when the build started. The launcher rebuilds if a source is newer. -->
             <id>stamp</id>
             <phase>package</phase>
             <goals>

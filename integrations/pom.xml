@@ -13,7 +13,7 @@
   <artifactId>tagbahn-integrations</artifactId>
   <packaging>pom</packaging>
   <name>Tagbahn integrations</name>
-  <description>Tagbahn in the frameworks that services are written with.</description>
+  <description>Integrations with service frameworks.</description>
 
   <modules>
     <module>testing</module>
@@ -27,7 +27,7 @@
   <properties>
     <grpc.version>1.85.1</grpc.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <!-- The newest line of Boot that runs on Java 17 together with a release of Spring Cloud; 3.5 and 2025.0 belong together. -->
+    <!-- Spring Boot 3.5 pairs with Spring Cloud 2025.0. Upgrade them together. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>
     <!-- The default build leaves these modules out, so they run all their tests, with or without -Pslow. -->
@@ -52,7 +52,7 @@
         <artifactId>tagbahn-spring-cloud</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- Annotations that those of Spring are made of; the compiler asks for them, nothing that runs does. -->
+      <!-- Spring's annotations are built on these. Only the compiler needs them. -->
       <dependency>
         <groupId>com.google.code.findbugs</groupId>
         <artifactId>jsr305</artifactId>
@@ -66,8 +66,8 @@
         <scope>import</scope>
       </dependency>
       <!--
-        The root's, once more and before Boot's, which would stand otherwise: the client library needs Netty 4.2, and the node
-        that tests run in this process its own metrics, traces and JSON.
+        Imported before Spring Boot's BOM, so that they take precedence: the client needs Netty 4.2, and the embedded test
+        node needs its own versions of the metrics, tracing and JSON libraries.
       -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

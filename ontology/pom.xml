@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-ontology</artifactId>
   <name>Tagbahn ontology</name>
-  <description>Tags, statements and their meaning: parser, closure, index, matcher.</description>
+  <description>The value types, RDF parser, closure and tag index of Tagbahn.</description>
 
   <properties>
     <module.name>io.tagbahn.ontology</module.name>

@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-registry-client</artifactId>
   <name>Tagbahn registry client</name>
-  <description>The library that services embed.</description>
+  <description>The Java client: registration, discovery and resilient calls to services.</description>
 
   <properties>
     <module.name>io.tagbahn.client</module.name>

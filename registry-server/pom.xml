@@ -27,12 +27,12 @@
       <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-thrift</artifactId>
     </dependency>
-    <!-- HTTP/1.1 at the port for it. -->
+    <!-- The HTTP/1.1 server. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
-    <!-- HTTP/2 of the checks of gRPC servers; no more of gRPC is needed for one call of one field. -->
+    <!-- HTTP/2 for gRPC health checks. One call with one field does not need the gRPC library. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>

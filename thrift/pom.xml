@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-thrift</artifactId>
   <name>Tagbahn thrift</name>
-  <description>The wire: IDL, generated types, RPC over Netty.</description>
+  <description>The Thrift IDL, its generated types, and RPC over Netty.</description>
 
   <properties>
     <module.name>io.tagbahn.thrift</module.name>
@@ -102,7 +102,7 @@
                     <arg value="${generated}"/>
                     <arg value="${project.basedir}/src/main/thrift/peer.thrift"/>
                   </exec>
-                  <!-- The note at the head of a file is no documentation of what follows: newer compilers warn. -->
+                  <!-- Newer compilers warn about the generated file header, which is a dangling doc comment. -->
                   <replaceregexp match="\A/\*\*" replace="/*">
                     <fileset dir="${generated}" includes="**/*.java"/>
                   </replaceregexp>

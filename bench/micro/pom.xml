@@ -13,7 +13,7 @@
 
   <artifactId>tagbahn-bench-micro</artifactId>
   <name>Tagbahn micro-benchmarks</name>
-  <description>Micro-benchmarks with JMH; a module of their own, so that JMH stays out of the distribution.</description>
+  <description>JMH micro-benchmarks. Not part of the distribution.</description>
 
   <properties>
     <module.name>io.tagbahn.bench.micro</module.name>
@@ -54,7 +54,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- What bench/run and bench/compare start them with. -->
+      <!-- Writes the class path for bench/run and bench/compare. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -48,7 +48,7 @@
   </dependencies>
 
   <profiles>
-    <!-- What integrations/example runs. -->
+    <!-- Used by integrations/example. -->
     <profile>
       <id>example</id>
       <build>

@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-grpc</artifactId>
   <name>Tagbahn for gRPC</name>
-  <description>Channels to services by name, and by what they mean.</description>
+  <description>A gRPC name resolver that finds services by name or concept.</description>
 
   <properties>
     <module.name>io.tagbahn.grpc</module.name>
@@ -50,13 +50,13 @@
       <artifactId>grpc-netty-shaded</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The health service of grpc-java, which the registry's health checks ask. -->
+    <!-- The health service of grpc-java, as a target for the registry's health checks. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- The node that tests run in this process has a newer one, which takes what was generated for the one before. -->
+        <!-- The embedded test node brings a newer protobuf, which also runs the older generated code. -->
         <exclusion>
           <groupId>com.google.protobuf</groupId>
           <artifactId>*</artifactId>

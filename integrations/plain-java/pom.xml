@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-plain-java-example</artifactId>
   <name>Tagbahn in plain Java: example</name>
-  <description>A service and a caller on nothing but the JDK and the client library.</description>
+  <description>A service and a caller that use only the JDK and the client library.</description>
 
   <properties>
     <module.name>io.tagbahn.examples.plain</module.name>
@@ -40,7 +40,7 @@
   </dependencies>
 
   <profiles>
-    <!-- What integrations/example runs. -->
+    <!-- Used by integrations/example. -->
     <profile>
       <id>example</id>
       <build>

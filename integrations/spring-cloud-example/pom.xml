@@ -52,7 +52,7 @@
   </dependencies>
 
   <profiles>
-    <!-- What integrations/example runs. -->
+    <!-- Used by integrations/example. -->
     <profile>
       <id>example</id>
       <build>

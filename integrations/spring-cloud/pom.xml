@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-spring-cloud</artifactId>
   <name>Tagbahn for Spring Cloud</name>
-  <description>Discovery, load balancing, and registration of what runs.</description>
+  <description>Discovery, load balancing and registration for Spring Cloud.</description>
 
   <properties>
     <module.name>io.tagbahn.spring</module.name>
@@ -104,7 +104,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths combine.children="append">
-            <!-- Writes what editors show of the properties. -->
+            <!-- Generates the property metadata that IDEs display. -->
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>

@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-integrations-testing</artifactId>
   <name>Tagbahn integrations: testing</name>
-  <description>What the tests of the integrations share.</description>
+  <description>Shared test support for the integrations.</description>
 
   <properties>
     <module.name>io.tagbahn.testing</module.name>
