@@ -169,7 +169,7 @@ class OntologiesTest {
     @ParameterizedTest
     @CsvSource(
             value = {
-                "ontology | which?",
+                "ontology | missing subcommand",
                 "ontology put /nowhere.ttl | no such file",
                 "ontology put BAD | line 1",
                 "ontology put BAD --iri urn:x:y | line 1",

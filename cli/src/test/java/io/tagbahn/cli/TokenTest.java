@@ -174,7 +174,7 @@ class TokenTest {
             assertThat(at(node, operator, "token", "create", "--scope", "read", "--ttl", "1ms")
                             .err())
                     .contains("ttlMillis");
-            assertThat(at(node, operator, "token").err()).contains("which?");
+            assertThat(at(node, operator, "token").err()).contains("missing subcommand");
             assertThat(at(node, operator, "names", "--token", "x", "--token-file", "y")
                             .err())
                     .contains("cannot be used together");
