@@ -32,7 +32,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     private final ChangeLog entries;
     private final ChangeLog touches;
     private final int readCharsMax;
-    private final Runnable wakeSoon;
+    private volatile Runnable wakeSoon = () -> {};
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     private volatile boolean anyWaiting;
     private boolean closed;
@@ -53,14 +53,17 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
      *
      * @param epoch differs from those of earlier processes
      * @param entries what is kept of comings and goings; of touches as many bytes, and at most {@link #TOUCHES_MAX}
-     * @param wakeSoon has {@link #wake} called within milliseconds, once for many
      */
-    public ChangeLogs(long epoch, Retention entries, LongSupplier ticker, Runnable wakeSoon) {
+    public ChangeLogs(long epoch, Retention entries, LongSupplier ticker) {
         this.entries = new ChangeLog(epoch, entries, ticker);
         this.touches =
                 new ChangeLog(epoch, new Retention(TOUCHES_MAX, entries.bytesMax(), entries.readCharsMax()), ticker);
         this.readCharsMax = entries.readCharsMax();
-        this.wakeSoon = wakeSoon;
+    }
+
+    /** Sets the listener for changes that a reader waits for. It must have {@link #wake} called within milliseconds. */
+    public void onWakeNeeded(Runnable listener) {
+        wakeSoon = listener;
     }
 
     @Override

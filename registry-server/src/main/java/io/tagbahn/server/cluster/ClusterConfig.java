@@ -30,7 +30,6 @@ public record ClusterConfig(
     static final int HINTS_PER_NODE_MAX = 10_000;
 
     static final Duration HINTS_KEPT = Duration.ofMinutes(5);
-    static final Duration HINT_INTERVAL = Duration.ofMillis(500);
 
     public static final Duration HEDGE_MIN = Duration.ofMillis(10);
     public static final Duration HEDGE_MAX = Duration.ofMillis(200);

@@ -4,10 +4,7 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.server.access.TokenLine;
-import io.tagbahn.server.access.cluster.TokenTable;
-import io.tagbahn.server.admission.cluster.Quotas;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Coverage;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.RecordPage;
@@ -15,21 +12,19 @@ import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.health.cluster.HealthChecker;
-import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.BatchLimits;
@@ -41,13 +36,13 @@ import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.Tombstone;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** This node as a place where data is, for itself and for the others. */
 final class InProcessReplica implements Replica {
@@ -58,77 +53,16 @@ final class InProcessReplica implements Replica {
     private final String id;
     private final LocalStore replica;
     private final Ownership state;
-    private final InferencePeer meaning;
+    private final ChangeLogServer changeLogs;
     private final int copyBytesMax;
-    private volatile @Nullable Quotas quotas;
-    private volatile @Nullable TokenTable tokens;
-    private volatile @Nullable HealthChecker health;
 
     /** @param copyBytesMax bytes of copies in one answer; one alone may take more */
-    InProcessReplica(String id, LocalStore replica, Ownership state, InferencePeer meaning, int copyBytesMax) {
+    InProcessReplica(String id, LocalStore replica, Ownership state, ChangeLogServer changeLogs, int copyBytesMax) {
         this.id = id;
         this.replica = replica;
         this.state = state;
-        this.meaning = meaning;
+        this.changeLogs = changeLogs;
         this.copyBytesMax = copyBytesMax;
-    }
-
-    void keepAccounts(Quotas kept) {
-        quotas = kept;
-    }
-
-    @Override
-    public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
-        if (callers.size() != wanted.size() || callers.size() > Quotas.CALLERS_MAX) {
-            return CompletableFuture.failedFuture(new InvalidArgument(
-                    "wanted",
-                    wanted.size() + " of " + callers.size() + " callers; " + Quotas.CALLERS_MAX + " are legal"));
-        }
-        Quotas kept = quotas;
-        return CompletableFuture.completedFuture(kept == null ? wanted : kept.draw(callers, wanted));
-    }
-
-    /** From now on others may have instances checked here. */
-    void check(HealthChecker keeper) {
-        health = keeper;
-    }
-
-    @Override
-    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
-        HealthChecker keeper = health;
-        return keeper == null
-                ? CompletableFuture.completedFuture(
-                        new CheckResponse(state.node(), CheckResponse.Outcome.UNKNOWN, "this node checks nothing"))
-                : keeper.once(instance, deadlineNanos)
-                        .thenApply(finding -> new CheckResponse(state.node(), finding.outcome(), finding.reason()));
-    }
-
-    /** From now on others may ask for these tokens. */
-    void share(TokenTable held) {
-        tokens = held;
-    }
-
-    private TokenTable tokens() {
-        TokenTable held = tokens;
-        if (held == null) {
-            throw new NotReady("this node keeps no tokens", Optional.empty());
-        }
-        return held;
-    }
-
-    @Override
-    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
-        return CompletableFuture.completedFuture(tokens().page(state.node(), digest, after));
-    }
-
-    @Override
-    public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
-        return tokens().take(lines.stream().map(TokenLine::read).toList());
-    }
-
-    @Override
-    public InferencePeer meaning() {
-        return meaning;
     }
 
     @Override
@@ -309,5 +243,11 @@ final class InProcessReplica implements Replica {
                     state.compared(asker, rank, refusals, different.isEmpty());
                     return new CompareResponse(node, different, holdings);
                 });
+    }
+
+    @Override
+    public CompletionStage<LoggedChanges> changes(
+            ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+        return changeLogs.changes(log, since, limit, wait);
     }
 }

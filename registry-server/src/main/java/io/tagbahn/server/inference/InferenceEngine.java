@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
@@ -13,9 +12,6 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.changes.Retention;
-import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyTerms;
@@ -32,11 +28,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +48,7 @@ public final class InferenceEngine implements AutoCloseable {
     private static final int DOCUMENTS_WAITING_MAX = 100;
 
     private static final int THREADS_MAX = 4;
-    /** Changes within this time are told together. */
-    private static final Duration WAKE_AFTER = Duration.ofMillis(10);
+
     /** Many changes are worked into the index that much later: not while others still carry them out. */
     private static final Duration CATCH_UP_AFTER = Duration.ofMillis(100);
 
@@ -63,37 +56,28 @@ public final class InferenceEngine implements AutoCloseable {
     private final List<ExecutorService> threads;
     private final OntologyRepository shelf;
     private final LiveIndex index;
-    private final ChangeLogs changes;
+
     private final int answerBytesMax;
-    private final AtomicBoolean waking = new AtomicBoolean();
+
     private final LongAdder questions = new LongAdder();
     private final LongAdder questionsRefused = new LongAdder();
     private final LongAdder compilations = new LongAdder();
     private final LongSupplier ticker;
     private volatile long compiledNanos;
-    private volatile @Nullable Scheduler timer;
 
     /**
      * @param answerBytesMax bytes of one answer
-     * @param log what is kept of changes
      */
-    public InferenceEngine(OntologyTerms terms, OntologyFiles files, int processors, int answerBytesMax, LogTerms log) {
+    public InferenceEngine(
+            OntologyTerms terms, OntologyFiles files, int processors, int answerBytesMax, LongSupplier ticker) {
         this(
                 terms,
                 files,
                 threads("matcher", Math.min(THREADS_MAX, processors), QUESTIONS_WAITING_MAX),
                 threads("ontologies", 1, DOCUMENTS_WAITING_MAX),
                 answerBytesMax,
-                log);
+                ticker);
     }
-
-    /**
-     * What is kept of changes.
-     *
-     * @param epoch of the logs: differs from those of earlier processes
-     * @param entries what is kept of comings and goings
-     */
-    public record LogTerms(long epoch, Retention entries, LongSupplier ticker) {}
 
     private InferenceEngine(
             OntologyTerms terms,
@@ -101,7 +85,7 @@ public final class InferenceEngine implements AutoCloseable {
             ExecutorService matchers,
             ExecutorService shelving,
             int answerBytesMax,
-            LogTerms log) {
+            LongSupplier ticker) {
         this(
                 terms,
                 files,
@@ -110,7 +94,7 @@ public final class InferenceEngine implements AutoCloseable {
                 shelving,
                 List.of(shelving, matchers),
                 answerBytesMax,
-                log);
+                ticker);
     }
 
     /** Everything is done by these executors; the second one keeps the order of its tasks. */
@@ -120,8 +104,8 @@ public final class InferenceEngine implements AutoCloseable {
             Executor matchers,
             Executor shelving,
             int answerBytesMax,
-            LogTerms log) {
-        this(terms, files, Runnable::run, matchers, shelving, List.of(), answerBytesMax, log);
+            LongSupplier ticker) {
+        this(terms, files, Runnable::run, matchers, shelving, List.of(), answerBytesMax, ticker);
     }
 
     private InferenceEngine(
@@ -132,14 +116,14 @@ public final class InferenceEngine implements AutoCloseable {
             Executor shelving,
             List<ExecutorService> threads,
             int answerBytesMax,
-            LogTerms log) {
+            LongSupplier ticker) {
         this.matchers = matchers;
         this.threads = threads;
         this.shelf = new OntologyRepository(terms, files, shelving);
         this.index = new LiveIndex(shelf.present().closure(), soon, matchers);
-        this.changes = new ChangeLogs(log.epoch(), log.entries(), log.ticker(), this::wakeSoon);
+
         this.answerBytesMax = answerBytesMax;
-        this.ticker = log.ticker();
+        this.ticker = ticker;
         shelf.onClosure(this::compile);
     }
 
@@ -171,12 +155,11 @@ public final class InferenceEngine implements AutoCloseable {
     }
 
     /**
-     * Follows the store from now on, and reads what is kept of ontologies.
+     * Loads the persisted ontologies.
      *
      * @throws java.io.UncheckedIOException where it can't be found out what is kept
      */
-    public void start(LocalStore replica) {
-        replica.onEntries(EntryListener.both(index, changes));
+    public void start() {
         shelf.load().whenComplete((done, error) -> {
             if (error != null) {
                 log.error("the node has no ontologies and does not infer", error);
@@ -184,23 +167,9 @@ public final class InferenceEngine implements AutoCloseable {
         });
     }
 
-    /** By which those who wait for changes are woken. */
-    public void wakeBy(Scheduler waker) {
-        timer = waker;
-    }
-
-    private void wakeSoon() {
-        Scheduler waker = timer;
-        if (waker != null && waking.compareAndSet(false, true)) {
-            waker.after(WAKE_AFTER, () -> {
-                waking.set(false);
-                changes.wake();
-            });
-        }
-    }
-
-    public ChangeLogs changes() {
-        return changes;
+    /** Returns the listener through which the store keeps the tag index up to date. */
+    public EntryListener indexer() {
+        return index;
     }
 
     public OntologyRepository shelf() {

@@ -10,7 +10,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.ScatterGather;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.store.InstanceView;
@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
  * <p>All answers are to come from the same set of ontologies. While a change spreads nodes differ for a moment, and are
  * asked again; where they differ for longer, the answer says so.
  */
-public final class SemanticLookup {
+final class SemanticLookup {
 
     private static final Duration AGAIN = Duration.ofMillis(25);
     /** How long nodes may differ before their answers are put together all the same. */
@@ -50,17 +50,17 @@ public final class SemanticLookup {
     private final MatchQuery query;
     private final InferenceEngine meaning;
     private final Ownership state;
-    private final Replicas peers;
+    private final PeerLookup<InferencePeer> peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final long deadlineNanos;
     private final long patientUntilNanos;
 
-    public SemanticLookup(
+    SemanticLookup(
             MatchQuery query,
             InferenceEngine meaning,
             Ownership state,
-            Replicas peers,
+            PeerLookup<InferencePeer> peers,
             Scheduler timer,
             LongSupplier ticker,
             long deadlineNanos) {
@@ -75,7 +75,7 @@ public final class SemanticLookup {
         this.patientUntilNanos = nowNanos + Math.min(DIFFERING_MAX.toNanos(), (deadlineNanos - nowNanos) / 2);
     }
 
-    public CompletionStage<SemanticLookupResult> find() {
+    CompletionStage<SemanticLookupResult> find() {
         String version = meaning.closure().version();
         return ask(version).thenCompose(answers -> {
             Collection<MatchResponse<InstanceView>> all = answers.byNode().values();
@@ -104,7 +104,7 @@ public final class SemanticLookup {
         return new ScatterGather<>(
                         state.view(),
                         peers,
-                        replica -> replica.meaning().match(question, deadlineNanos),
+                        peer -> peer.match(question, deadlineNanos),
                         MatchResponse<InstanceView>::node,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
                 .ask();

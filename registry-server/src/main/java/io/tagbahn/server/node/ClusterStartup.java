@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
@@ -9,27 +10,44 @@ import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.access.cluster.TokenReplicator;
+import io.tagbahn.server.admission.cluster.Quotas;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.PeerConnections;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.edge.TracedCalls;
 import io.tagbahn.server.edge.peer.GossipEdge;
+import io.tagbahn.server.edge.peer.LocalPeers;
 import io.tagbahn.server.edge.peer.PeerClient;
 import io.tagbahn.server.edge.peer.PeerEdge;
+import io.tagbahn.server.health.HealthChecks;
+import io.tagbahn.server.health.HealthLimits;
+import io.tagbahn.server.health.cluster.HealthChecker;
+import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.health.probe.NettyProber;
 import io.tagbahn.server.health.probe.Prober;
+import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.MemberFiles;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.WatchHub;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,36 +88,98 @@ record ClusterStartup(
      *
      * @param joining how the others are found, where not by gossip
      */
-    void enter(Optional<Node.Joining> joining, LocalStore replica, InferenceEngine meaning) {
-        NodeConfig config = basis.config();
+    void enter(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
         Node.Sources sources = basis.sources();
         Membership membership = membership(joining);
         ThreadScheduler timer =
                 opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
         RpcClientConfig links = links();
+        PeerConnections<PeerClient> connections = new PeerConnections<>(member -> connect(member, membership, links));
         Cluster cluster = opened.add(new Cluster(
                 basis.id(),
-                config.cluster(),
+                basis.config().cluster(),
                 membership,
-                replica,
-                meaning,
-                member -> connect(member, membership, links),
+                store,
+                changeLogs,
+                connections,
                 timer,
                 sources.ticker(),
                 sources.clock(),
                 sources.random()));
-        joined.limitedBy(cluster.limit(config.quotas()));
-        basis.access().share(cluster);
+        startWithFeatures(cluster, connections, store, engine, timer);
+    }
+
+    /** Builds the features on the cluster, publishes all parts at once, and starts them. */
+    private void startWithFeatures(
+            Cluster cluster,
+            PeerConnections<PeerClient> connections,
+            LocalStore store,
+            InferenceEngine engine,
+            Scheduler timer) {
+        NodeConfig config = basis.config();
+        LongSupplier ticker = basis.sources().ticker();
+        RandomGenerator random = basis.sources().random();
+        Ownership ownership = cluster.ownership();
+
+        OntologyReplicator ontologies = opened.add(new OntologyReplicator(
+                engine.shelf(),
+                ownership,
+                connections.role(PeerClient::features),
+                config.cluster(),
+                timer,
+                ticker,
+                random));
+        InferencePeer matcher = new LocalMatcher(engine, store, ownership, ontologies::isReady, ticker);
+        PeerLookup<InferencePeer> matchers = connections.role(PeerClient::features);
+        ClusterInference inference =
+                new ClusterInference(engine, ownership, matchers.withLocal(matcher), timer, ticker);
+        TokenReplicator tokens = opened.add(new TokenReplicator(
+                basis.access().tokens(),
+                ownership,
+                connections.role(PeerClient::features),
+                config.cluster().peerTimeout(),
+                timer,
+                ticker,
+                random));
+        Quotas quotas = opened.add(new Quotas(
+                config.quotas(), ownership, connections.roleUnlessStalled(PeerClient::features), timer, ticker));
+        HealthChecker health =
+                healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features), store, timer);
+        WatchHub watches = opened.add(new WatchHub(cluster, inference, config.watches(), ticker));
+
+        basis.access().replicatedBy(tokens);
+        LocalPeers local = new LocalPeers(cluster.self(), matcher, ontologies, tokens, quotas, health);
+        joined.publish(new ClusterParts(cluster, inference, ontologies, quotas, health, watches, local));
+
+        cluster.start(List.of(ontologies::isReady, tokens::isReady));
+        ontologies.start();
+        tokens.start();
+        quotas.start();
+        health.start();
+    }
+
+    private HealthChecker healthChecker(
+            Cluster cluster, PeerLookup<HealthPeer> peers, LocalStore store, Scheduler timer) {
+        NodeConfig config = basis.config();
+        LongSupplier ticker = basis.sources().ticker();
+        HealthLimits limits = config.health().terms();
+        Prober prober = Prober.off();
         if (config.health().on()) {
-            cluster.check(
-                    config.health().terms().withInFlightMax(probesMax / 2),
-                    opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax)));
-        } else {
-            cluster.check(config.health().terms(), Prober.off());
+            // The other half of the connections is for the probes that other nodes request.
+            limits = limits.withInFlightMax(probesMax / 2);
+            prober = opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax));
         }
-        joined.to(cluster);
-        cluster.start();
-        joined.watchedBy(opened.add(new WatchHub(cluster, config.watches(), sources.ticker())));
+        HealthChecks checks = new HealthChecks(limits, basis.sources().random(), ticker.getAsLong());
+        return opened.add(new HealthChecker(
+                checks,
+                prober,
+                store,
+                cluster.ownership(),
+                peers,
+                cluster.coordinator(),
+                config.cluster().peerTimeout(),
+                timer,
+                ticker));
     }
 
     // ------------------------------------------------------------ the way to the others
@@ -115,7 +195,7 @@ record ClusterStartup(
                 .build();
     }
 
-    private Replica connect(ClusterMember member, Membership membership, RpcClientConfig links) {
+    private PeerClient connect(ClusterMember member, Membership membership, RpcClientConfig links) {
         Node.Sources sources = basis.sources();
         HostPort address = member.peerAddress();
         RpcClient client = RpcClient.create(
@@ -142,7 +222,7 @@ record ClusterStartup(
         if (joining.isEmpty()
                 && !MemberPort.isAllowed(config, basis.access().access().mode())) {
             log.warn("no other node can join this one: {}", NO_PART);
-            joined.takesNoPart(NO_PART);
+            joined.standalone(NO_PART);
             return Membership.alone(self(advertised));
         }
         RpcService methods = methods();
@@ -162,14 +242,14 @@ record ClusterStartup(
                 new MemberFiles(directory.file(INCARNATION), directory.file(PEERS)),
                 evicted,
                 basis.sources()));
-        joined.at(opening);
+        joined.listening(opening);
         opening.awaitJoined();
         return opening.gossip();
     }
 
     private RpcService methods() {
         RpcService data = PeerEdge.serviceOf(
-                () -> joined.cluster().self(),
+                () -> joined.parts().localPeers(),
                 basis.config().cluster().name(),
                 basis.id(),
                 basis.sources().ticker());

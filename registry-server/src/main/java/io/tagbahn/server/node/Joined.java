@@ -3,85 +3,103 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.server.admission.cluster.Quotas;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.health.cluster.HealthChecker;
+import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** What a node has only once it has found its cluster; it answers calls before, and says that it isn't ready. */
+/**
+ * Publishes the parts that a node has only once it has joined a cluster. The public port opens earlier, and answers
+ * {@link NotReady} until then.
+ *
+ * <p>Only the starting thread writes. Any thread reads one immutable snapshot.
+ */
 final class Joined {
 
-    private volatile String noPart = "";
-    private volatile @Nullable MemberPort memberPort;
-    private volatile @Nullable Cluster cluster;
-    private volatile @Nullable WatchHub watches;
-    private volatile @Nullable Quotas quotas;
+    /**
+     * The progress of startup. The member port comes before the parts, because joining needs it.
+     *
+     * @param standaloneReason why this node opens no member port, if it does not
+     */
+    private record State(
+            Optional<String> standaloneReason, Optional<MemberPort> memberPort, Optional<ClusterParts> parts) {}
 
-    /** The node takes no part in a cluster of several. */
-    void takesNoPart(String why) {
-        noPart = why;
+    private volatile State state = new State(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** Records that no other node can join this one. */
+    void standalone(String reason) {
+        state = new State(Optional.of(reason), Optional.empty(), Optional.empty());
     }
 
-    void at(MemberPort port) {
-        memberPort = port;
+    void listening(MemberPort port) {
+        state = new State(Optional.empty(), Optional.of(port), Optional.empty());
     }
 
-    void limitedBy(Quotas limits) {
-        quotas = limits;
+    void publish(ClusterParts parts) {
+        State before = state;
+        state = new State(before.standaloneReason(), before.memberPort(), Optional.of(parts));
     }
 
-    void to(Cluster found) {
-        cluster = found;
-    }
-
-    void watchedBy(WatchHub hub) {
-        watches = hub;
-    }
-
-    /** @throws Unauthorized where the node takes no part in a cluster */
+    /** @throws Unauthorized if the node is standalone */
     MemberPort memberPort() {
-        MemberPort port = memberPort;
-        if (port == null && !noPart.isEmpty()) {
-            throw new Unauthorized("this node takes no part in a cluster: " + noPart);
+        State now = state;
+        if (now.standaloneReason().isPresent()) {
+            throw new Unauthorized("this node takes no part in a cluster: "
+                    + now.standaloneReason().get());
         }
-        return found(port);
+        return now.memberPort().orElseThrow(Joined::starting);
+    }
+
+    /** @throws NotReady until the node has joined */
+    ClusterParts parts() {
+        return state.parts().orElseThrow(Joined::starting);
+    }
+
+    private static NotReady starting() {
+        return new NotReady("the node is starting", Optional.empty());
     }
 
     Cluster cluster() {
-        return found(cluster);
+        return parts().cluster();
+    }
+
+    ClusterInference inference() {
+        return parts().inference();
+    }
+
+    OntologyReplicator ontologies() {
+        return parts().ontologies();
     }
 
     WatchHub watches() {
-        return found(watches);
-    }
-
-    private static <T> T found(@Nullable T part) {
-        if (part == null) {
-            throw new NotReady("the node is starting", Optional.empty());
-        }
-        return part;
+        return parts().watches();
     }
 
     Optional<MemberPort> presentMemberPort() {
-        return Optional.ofNullable(memberPort);
+        return state.memberPort();
     }
 
     Optional<Cluster> presentCluster() {
-        return Optional.ofNullable(cluster);
+        return state.parts().map(ClusterParts::cluster);
+    }
+
+    Optional<HealthChecker> presentHealth() {
+        return state.parts().map(ClusterParts::health);
     }
 
     Optional<WatchHub> presentWatches() {
-        return Optional.ofNullable(watches);
+        return state.parts().map(ClusterParts::watches);
     }
 
     boolean hasQuota(String caller) {
-        Quotas limits = quotas;
-        return limits == null || limits.take(caller);
+        Optional<ClusterParts> parts = state.parts();
+        return parts.isEmpty() || parts.get().quotas().take(caller);
     }
 
     boolean othersHaveRoom() {
-        Cluster found = cluster;
-        return found != null && !found.isAlone();
+        Optional<ClusterParts> parts = state.parts();
+        return parts.isPresent() && !parts.get().cluster().isAlone();
     }
 }

@@ -7,6 +7,7 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -25,6 +26,7 @@ import io.tagbahn.server.edge.sparql.VocabularyResource;
 import io.tagbahn.server.edge.thrift.ThriftAdmission;
 import io.tagbahn.server.edge.thrift.ThriftEdge;
 import io.tagbahn.server.edge.thrift.ThriftMeter;
+import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
@@ -44,6 +46,7 @@ import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
@@ -135,17 +138,18 @@ public final class Node implements AutoCloseable {
                     new OntologyFolder(directory.file(ONTOLOGIES)),
                     Runtime.getRuntime().availableProcessors(),
                     config.limits().service().answerBytesMax(),
-                    new InferenceEngine.LogTerms(
-                            sources.random().nextLong(),
-                            Retention.of(
-                                    config.watches().changesMax(),
-                                    config.watches().changeBytesMax(),
-                                    config.limits().service().answerBytesMax()),
-                            sources.ticker())));
-            meaning.start(replica);
+                    sources.ticker()));
+            ChangeLogs changeLogs = new ChangeLogs(
+                    sources.random().nextLong(),
+                    Retention.of(
+                            config.watches().changesMax(),
+                            config.watches().changeBytesMax(),
+                            config.limits().service().answerBytesMax()),
+                    sources.ticker());
+            replica.onEntries(EntryListener.both(meaning.indexer(), changeLogs));
+            meaning.start();
             replica.start();
-            this.guard =
-                    new RequestGuard(access.access(), () -> cluster().meaning().closure(), id, sources.ticker());
+            this.guard = new RequestGuard(access.access(), meaning::closure, id, sources.ticker());
             NodeInfo info =
                     new NodeInfo(id, version(), startedNanos, config.cluster().replicas());
             this.services = services(replica, info, config.limits().service(), sources);
@@ -191,7 +195,7 @@ public final class Node implements AutoCloseable {
             web.ifPresent(opened::add);
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
             new ClusterStartup(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
-                    .enter(joining, replica, meaning);
+                    .enter(joining, replica, changeLogs, meaning);
             this.dns = config.dns().map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
             guard.phase(Phase.READY);
@@ -216,11 +220,18 @@ public final class Node implements AutoCloseable {
     private Services services(LocalStore replica, NodeInfo info, ServiceLimits limits, Sources sources) {
         return new Services(
                 guard,
-                new RegistryService(guard, replica, this::cluster, info, limits, sources.ticker()),
+                new RegistryService(
+                        guard,
+                        replica,
+                        this::cluster,
+                        () -> joined.inference().closure(),
+                        info,
+                        limits,
+                        sources.ticker()),
                 new DiscoveryService(guard, replica, this::cluster, limits),
                 new RegistrationsService(guard, this::cluster),
-                new SemanticService(guard, this::cluster),
-                new OntologyService(guard, this::cluster, limits, sources.clock()),
+                new SemanticService(guard, joined::inference),
+                new OntologyService(guard, this::cluster, joined::ontologies, limits, sources.clock()),
                 new WatchService(guard, this::cluster, joined::watches, limits, sources.ticker()),
                 access.service(guard, limits));
     }
@@ -246,6 +257,7 @@ public final class Node implements AutoCloseable {
                 () -> server.stats(),
                 joined::presentMemberPort,
                 joined::presentCluster,
+                joined::presentHealth,
                 joined::presentWatches,
                 this::memberCounts,
                 () -> Optional.ofNullable(web).flatMap(opened -> opened.map(HttpPort::stats)),
@@ -282,6 +294,10 @@ public final class Node implements AutoCloseable {
         synchronized (random) {
             return new SplittableRandom(random.nextLong());
         }
+    }
+
+    HealthStats healthStats() {
+        return joined.parts().health().figures();
     }
 
     Cluster cluster() {

@@ -7,7 +7,6 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
-import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.security.BadKeys;
@@ -77,9 +76,13 @@ final class NodeAccess implements AutoCloseable {
         return new AccessService(guard, tokens, this::spread, limits, sources.clock(), random);
     }
 
-    /** Has tokens hold at all nodes of the cluster, before it starts. */
-    void share(Cluster cluster) {
-        spread = cluster.share(tokens);
+    TokenTable tokens() {
+        return tokens;
+    }
+
+    /** Sets the replicator of the tokens, once the node has joined. */
+    void replicatedBy(TokenReplicator replicator) {
+        spread = replicator;
     }
 
     private boolean knowsTokens() {

@@ -18,6 +18,7 @@ import io.tagbahn.server.edge.dns.DnsStats;
 import io.tagbahn.server.edge.http.HttpStats;
 import io.tagbahn.server.edge.metrics.Metrics;
 import io.tagbahn.server.health.HealthStats;
+import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCounter;
@@ -51,6 +52,7 @@ final class NodeMetrics {
             Supplier<RpcServerStats> port,
             Supplier<Optional<MemberPort>> members,
             Supplier<Optional<Cluster>> cluster,
+            Supplier<Optional<HealthChecker>> health,
             Supplier<Optional<WatchHub>> watches,
             Supplier<CompletableFuture<Map<SwimCounter, Long>>> gossip,
             Supplier<Optional<HttpStats>> http,
@@ -173,7 +175,7 @@ final class NodeMetrics {
     }
 
     private HealthStats health() {
-        return parts.cluster().get().flatMap(Cluster::health).orElse(HealthStats.NONE);
+        return parts.health().get().map(HealthChecker::figures).orElse(HealthStats.NONE);
     }
 
     private void healthGauge(String name, String meaning, ToLongFunction<HealthStats> value) {

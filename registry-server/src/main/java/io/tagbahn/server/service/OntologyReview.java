@@ -9,6 +9,7 @@ import io.tagbahn.semantics.ClosureChange;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.ontology.OntologyDraft;
+import io.tagbahn.server.ontology.OntologyRepository;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class OntologyReview {
     private static final int UNKNOWN_TERMS_MAX = 10;
 
     private final Cluster cluster;
+    private final OntologyRepository repository;
     private final OntologyDraft draft;
     private final long deadlineNanos;
     private final TreeSet<String> unknown = new TreeSet<>();
@@ -38,8 +40,9 @@ final class OntologyReview {
     /** What was found. */
     record Review(List<String> warnings, OntologyEffect effect) {}
 
-    OntologyReview(Cluster cluster, OntologyDraft draft, long deadlineNanos) {
+    OntologyReview(Cluster cluster, OntologyRepository repository, OntologyDraft draft, long deadlineNanos) {
         this.cluster = cluster;
+        this.repository = repository;
         this.draft = draft;
         this.deadlineNanos = deadlineNanos;
     }
@@ -57,8 +60,7 @@ final class OntologyReview {
 
     private CompletionStage<Void> pages(Optional<String> after, boolean withEffect) {
         return cluster.list("", after, PAGE_ENTRIES, deadlineNanos)
-                .thenCompose(page -> cluster.meaning()
-                        .shelf()
+                .thenCompose(page -> repository
                         .submit(() -> {
                             look(page, withEffect);
                             return page;

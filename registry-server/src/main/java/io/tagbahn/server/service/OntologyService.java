@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,24 +51,31 @@ public final class OntologyService {
 
     private final RequestGuard gate;
     private final Supplier<Cluster> cluster;
+    private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
     private final InstantSource clock;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
     /** The versions of changes that have been admitted and have not ended: the last one of each document. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
-    public OntologyService(RequestGuard gate, Supplier<Cluster> cluster, ServiceLimits limits, InstantSource clock) {
+    public OntologyService(
+            RequestGuard gate,
+            Supplier<Cluster> cluster,
+            Supplier<OntologyReplicator> replicator,
+            ServiceLimits limits,
+            InstantSource clock) {
         this.gate = gate;
         this.cluster = cluster;
+        this.replicator = replicator;
         this.limits = limits;
         this.clock = clock;
     }
 
     private OntologyRepository shelf() {
-        if (!cluster.get().knowsOntologies()) {
+        if (!replicator.get().isReady()) {
             throw new NotReady("the node is still getting its ontologies", Optional.of(NOT_READY_RETRY));
         }
-        return cluster.get().meaning().shelf();
+        return replicator.get().repository();
     }
 
     /**
@@ -125,7 +133,7 @@ public final class OntologyService {
                     gate.checkTime(deadlineNanos);
                     return Compression.unpacked(put.document(), put.contentEncoding(), bytesMax);
                 })
-                .thenCompose(draft -> new OntologyReview(cluster.get(), draft, deadlineNanos)
+                .thenCompose(draft -> new OntologyReview(cluster.get(), shelf, draft, deadlineNanos)
                         .look(put.dryRun())
                         .thenCompose(review ->
                                 put.dryRun() ? dry(draft, review) : inForce(version, draft, review, deadlineNanos)));
@@ -149,7 +157,8 @@ public final class OntologyService {
                 draft.format().mediaType(),
                 draft.document().length);
         Runnable admission = () -> gate.checkTime(deadlineNanos);
-        return cluster.get()
+        return replicator
+                .get()
                 .spread(head, draft.document(), admission, deadlineNanos)
                 .thenApply(missing -> {
                     List<String> warnings = new ArrayList<>(review.warnings());
@@ -209,7 +218,8 @@ public final class OntologyService {
                     head(iri);
                     long version = nextVersion(iri);
                     return ended(
-                            () -> cluster.get()
+                            () -> replicator
+                                    .get()
                                     .spread(
                                             OntologyHead.removed(iri.value(), version),
                                             new byte[0],

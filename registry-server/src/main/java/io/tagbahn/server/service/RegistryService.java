@@ -66,6 +66,7 @@ public final class RegistryService {
 
     private final LocalStore replica;
     private final Supplier<Cluster> cluster;
+    private final Supplier<Closure> closures;
     private final NodeInfo node;
     private final ServiceLimits limits;
     private final LongSupplier ticker;
@@ -76,11 +77,13 @@ public final class RegistryService {
             RequestGuard gate,
             LocalStore replica,
             Supplier<Cluster> cluster,
+            Supplier<Closure> closures,
             NodeInfo node,
             ServiceLimits limits,
             LongSupplier ticker) {
         this.replica = replica;
         this.cluster = cluster;
+        this.closures = closures;
         this.node = node;
         this.limits = limits;
         this.ticker = ticker;
@@ -123,7 +126,7 @@ public final class RegistryService {
     private List<TagWarning> warnings(List<Tag> tags) {
         List<TagWarning> warnings = new ArrayList<>();
         int bytes = 0;
-        Closure closure = cluster.get().meaning().closure();
+        Closure closure = closures.get();
         int looked = 0;
         Tag harmless = null;
         for (Tag tag : tags) {
@@ -268,7 +271,7 @@ public final class RegistryService {
                 node.replicas(),
                 replica.entryCount(),
                 replica.instanceCount(),
-                up ? cluster.get().meaning().closure().version() : "none",
+                up ? closures.get().version() : "none",
                 Duration.ofNanos(ticker.getAsLong() - node.startedNanos()));
     }
 

@@ -7,7 +7,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 public final class SemanticService {
 
     private final RequestGuard gate;
-    private final Supplier<Cluster> cluster;
+    private final Supplier<ClusterInference> inference;
 
-    public SemanticService(RequestGuard gate, Supplier<Cluster> cluster) {
+    public SemanticService(RequestGuard gate, Supplier<ClusterInference> inference) {
         this.gate = gate;
-        this.cluster = cluster;
+        this.inference = inference;
     }
 
     /**
@@ -40,7 +40,8 @@ public final class SemanticService {
                 context,
                 Permissions.readPattern(query.pattern()),
                 RequestGuard.READ_DEADLINE_DEFAULT,
-                (deadlineNanos, caller) -> cluster.get()
+                (deadlineNanos, caller) -> inference
+                        .get()
                         .match(query, deadlineNanos)
                         .thenApply(found -> ordered(found, near, gate, caller)));
     }
@@ -50,8 +51,8 @@ public final class SemanticService {
         return gate.read(
                 context,
                 Permissions.readAll("a copy of the registry"),
-                deadlineNanos -> CompletableFuture.completedFuture(
-                        cluster.get().meaning().closure()));
+                deadlineNanos ->
+                        CompletableFuture.completedFuture(inference.get().closure()));
     }
 
     /** What the caller may read of it: a broader tag that matches may be outside of its limits. */

@@ -10,6 +10,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -60,6 +61,7 @@ public final class WatchHub implements AutoCloseable {
     private static final int ASKED_MAX = 8;
 
     private final Cluster cluster;
+    private final ClusterInference inference;
     private final WatchTerms terms;
     private final LongSupplier ticker;
     private final WatchThread thread;
@@ -80,21 +82,39 @@ public final class WatchHub implements AutoCloseable {
     private long lookedNanos;
 
     /** @param cluster is asked like by any caller */
-    public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker) {
-        this(cluster, terms, ticker, new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
+    public WatchHub(Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker) {
+        this(
+                cluster,
+                inference,
+                terms,
+                ticker,
+                new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
     }
 
-    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, ThreadScheduler thread) {
-        this(cluster, terms, ticker, thread, thread::close);
+    private WatchHub(
+            Cluster cluster,
+            ClusterInference inference,
+            WatchTerms terms,
+            LongSupplier ticker,
+            ThreadScheduler thread) {
+        this(cluster, inference, terms, ticker, thread, thread::close);
     }
 
     /** @param timer by which all is done, one task at a time; it is not closed by this */
-    public WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Scheduler timer) {
-        this(cluster, terms, ticker, timer, () -> {});
+    public WatchHub(
+            Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker, Scheduler timer) {
+        this(cluster, inference, terms, ticker, timer, () -> {});
     }
 
-    private WatchHub(Cluster cluster, WatchTerms terms, LongSupplier ticker, Scheduler timer, Runnable endTimer) {
+    private WatchHub(
+            Cluster cluster,
+            ClusterInference inference,
+            WatchTerms terms,
+            LongSupplier ticker,
+            Scheduler timer,
+            Runnable endTimer) {
         this.cluster = cluster;
+        this.inference = inference;
         this.terms = terms;
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
@@ -308,10 +328,10 @@ public final class WatchHub implements AutoCloseable {
         if (!watched.isEmpty() || entryWaiters.count() > 0) {
             feed.want();
         }
-        String version = cluster.meaning().closure().version();
+        String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;
-            index.closure(cluster.meaning().closure());
+            index.closure(inference.closure());
             addDue(index.meant());
         }
         if (!feed.isWhole() && nowNanos - lookedNanos > LOOK.toNanos()) {
@@ -386,7 +406,7 @@ public final class WatchHub implements AutoCloseable {
                     .thenApply(WatchAnswer::of);
         }
         if (target instanceof WatchTarget.Meant meant) {
-            return cluster.match(meant.query(), deadlineNanos).thenApply(WatchAnswer::of);
+            return inference.match(meant.query(), deadlineNanos).thenApply(WatchAnswer::of);
         }
         throw new IllegalArgumentException("no such target: " + target);
     }

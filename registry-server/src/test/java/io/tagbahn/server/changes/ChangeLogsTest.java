@@ -11,12 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ChangeLogsTest {
 
     private int wakes;
-    private final ChangeLogs changes = new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), () -> 0, () -> wakes++);
+    private final ChangeLogs changes = new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), () -> 0);
+
+    @BeforeEach
+    void countWakes() {
+        changes.onWakeNeeded(() -> wakes++);
+    }
 
     private CompletableFuture<Boolean> next() {
         return changes.next().toCompletableFuture();

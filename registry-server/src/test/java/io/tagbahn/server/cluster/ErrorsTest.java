@@ -7,7 +7,6 @@ import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
@@ -26,7 +25,7 @@ class ErrorsTest {
             Runnable::run,
             Runnable::run,
             1_000_000,
-            new InferenceEngine.LogTerms(1, Retention.of(1_000, 1 << 20, 1 << 20), () -> 0));
+            () -> 0);
 
     private static Throwable failure(CompletionStage<?> stage) {
         CompletableFuture<?> future = stage.toCompletableFuture();

@@ -225,7 +225,7 @@ class HealthSimulationTest {
     }
 
     private static HealthStats figures(SimulatedNode node) {
-        return node.cluster.health().orElseThrow();
+        return node.health.orElseThrow().figures();
     }
 
     @ParameterizedTest

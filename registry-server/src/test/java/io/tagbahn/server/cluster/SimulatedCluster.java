@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
@@ -10,7 +11,10 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
+import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PeerConnections;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.replica.RemoteReplica;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.StallDetector;
@@ -19,11 +23,18 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.edge.peer.WirePeer;
 import io.tagbahn.server.gossip.Roster;
+import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.server.health.cluster.HealthChecker;
+import io.tagbahn.server.health.cluster.HealthPeer;
+import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
+import io.tagbahn.server.ontology.cluster.OntologyPeer;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResponse;
@@ -41,13 +52,13 @@ import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.sim.VirtualTime;
+import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
@@ -73,6 +84,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
@@ -144,6 +156,10 @@ public final class SimulatedCluster {
         final SimProcess process;
         public final RegistrationStore store;
         public final Cluster cluster;
+        final ClusterInference inference;
+        final Optional<HealthChecker> health;
+        private final OntologyReplicator ontologies;
+        private final InferencePeer matcher;
         private final Roster roster;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Runnable> doubters = new ArrayList<>();
@@ -175,15 +191,17 @@ public final class SimulatedCluster {
                     now(),
                     List.of(),
                     words -> CompletableFuture.completedFuture(null));
+            LongSupplier ticker = SimulatedCluster.this::nowNanos;
             InferenceEngine meaning = new InferenceEngine(
                     NodeConfig.defaults().ontologies(),
                     OntologyFiles.inMemory(),
                     Runnable::run,
                     Runnable::run,
                     1_000_000,
-                    new InferenceEngine.LogTerms(
-                            1, Retention.of(1_000, 1 << 20, 1 << 20), SimulatedCluster.this::nowNanos));
-            meaning.start(replica);
+                    ticker);
+            ChangeLogs changeLogs = new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker);
+            replica.onEntries(EntryListener.both(meaning.indexer(), changeLogs));
+            meaning.start();
             ClusterConfig config = new ClusterConfig(
                     "simulated",
                     replicas,
@@ -193,34 +211,60 @@ public final class SimulatedCluster {
                     Duration.ofSeconds(10),
                     Math.min(1 << 20, frameBytesMax / 2),
                     200);
+            PeerConnections<Link> links = new PeerConnections<>(member -> new Link(this, member.id()));
+            Scheduler timer = this::schedule;
+            SplittableRandom own = random.split();
             this.cluster = new Cluster(
                     id,
                     config,
                     new Members(),
                     replica,
-                    meaning,
-                    member -> new Link(this, member.id()),
-                    (delay, task) -> {
-                        boolean[] cancelled = new boolean[1];
-                        later(delay, () -> {
-                            if (!cancelled[0]) {
-                                task.run();
-                            }
-                        });
-                        return () -> cancelled[0] = true;
-                    },
-                    SimulatedCluster.this::nowNanos,
+                    changeLogs,
+                    links,
+                    timer,
+                    ticker,
                     () -> Instant.ofEpochMilli(now().epochMillis()),
-                    random.split());
-            BiFunction<String, Instance, CompletionStage<ProbeResult>> checks = prober;
-            if (checks != null) {
-                // What is found comes to a process that runs.
-                cluster.check(NodeConfig.defaults().health().terms(), instance -> {
-                    CompletableFuture<ProbeResult> found = new CompletableFuture<>();
-                    checks.apply(id, instance).thenAccept(finding -> process.run(() -> found.complete(finding)));
-                    return found;
-                });
-            }
+                    own);
+            Ownership ownership = cluster.ownership();
+            this.ontologies = new OntologyReplicator(
+                    meaning.shelf(), ownership, links.role(FeatureLink::new), config, timer, ticker, own);
+            this.matcher = new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ticker);
+            PeerLookup<InferencePeer> matchers = links.role(FeatureLink::new);
+            this.inference = new ClusterInference(meaning, ownership, matchers.withLocal(matcher), timer, ticker);
+            this.health = Optional.ofNullable(prober)
+                    .map(probes -> new HealthChecker(
+                            new HealthChecks(NodeConfig.defaults().health().terms(), own, nowNanos()),
+                            instance -> probed(probes.apply(id, instance)),
+                            replica,
+                            ownership,
+                            links.roleUnlessStalled(FeatureLink::new),
+                            cluster.coordinator(),
+                            CALL_TIMEOUT,
+                            timer,
+                            ticker));
+        }
+
+        private Scheduler.Scheduled schedule(Duration delay, Runnable task) {
+            boolean[] cancelled = new boolean[1];
+            later(delay, () -> {
+                if (!cancelled[0]) {
+                    task.run();
+                }
+            });
+            return () -> cancelled[0] = true;
+        }
+
+        /** Delivers a probe's result only while the process runs. */
+        private CompletionStage<ProbeResult> probed(CompletionStage<ProbeResult> probe) {
+            CompletableFuture<ProbeResult> delivered = new CompletableFuture<>();
+            probe.thenAccept(result -> process.run(() -> delivered.complete(result)));
+            return delivered;
+        }
+
+        private void close() {
+            health.ifPresent(HealthChecker::close);
+            ontologies.close();
+            cluster.close();
         }
 
         private void start() {
@@ -232,7 +276,9 @@ public final class SimulatedCluster {
                     later(Duration.ZERO, this::tell);
                 }
             });
-            cluster.start();
+            cluster.start(List.of(ontologies::isReady));
+            ontologies.start();
+            health.ifPresent(HealthChecker::start);
             tick();
         }
 
@@ -383,13 +429,13 @@ public final class SimulatedCluster {
         SimulatedNode node = node(id);
         nodes.remove(id);
         node.process.crash();
-        node.cluster.close();
+        node.close();
     }
 
     /** Has a node leave in order: it announces it, and is gone once others have taken over. */
     void leave(String id) {
         SimulatedNode node = node(id);
-        node.cluster.beginLeaving();
+        node.cluster.decommission().beginLeaving();
         long endNanos = nowNanos() + Duration.ofSeconds(10).toNanos();
         leaveOnceTakenOver(node, endNanos);
     }
@@ -399,44 +445,48 @@ public final class SimulatedCluster {
             nodes.remove(node.id, node);
             return;
         }
-        node.cluster.othersHaveTakenOver(deadline()).whenComplete((done, error) -> {
+        node.cluster.decommission().othersHaveTakenOver(deadline()).whenComplete((done, error) -> {
             if ((error == null && done) || nowNanos() > endNanos) {
                 nodes.remove(node.id, node);
                 node.process.leave();
-                at(Duration.ofSeconds(2), node.cluster::close);
+                at(Duration.ofSeconds(2), node::close);
             } else {
                 node.later(Duration.ofMillis(50), () -> leaveOnceTakenOver(node, endNanos));
             }
         });
     }
 
-    /** The same way, for what tags mean. */
-    private record MeaningLink(Link link) implements InferencePeer {
+    /** The roles of the features, over the same link. */
+    private record FeatureLink(Link link) implements InferencePeer, OntologyPeer, HealthPeer {
 
         @Override
         public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
-            return link.call(deadlineNanos, node -> node.meaning().match(question, deadlineNanos));
+            return link.callNode(deadlineNanos, node -> node.matcher.match(question, deadlineNanos));
         }
 
         @Override
-        public CompletionStage<LoggedChanges> changes(
-                ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
-            return link.call(deadlineNanos, node -> node.meaning().changes(log, since, limit, wait, deadlineNanos));
+        public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
+            return link.callNode(
+                    deadlineNanos,
+                    node -> node.health
+                            .map(health -> health.check(id, deadlineNanos))
+                            .orElseGet(() -> CompletableFuture.failedFuture(
+                                    new RegistryFault("no health checks on this node"))));
         }
 
         @Override
         public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
-            return link.call(deadlineNanos, node -> node.meaning().ontologies(digest, deadlineNanos));
+            return link.callNode(deadlineNanos, node -> node.ontologies.ontologies(digest, deadlineNanos));
         }
 
         @Override
         public CompletionStage<byte[]> ontologyPart(OntologyHead head, int offset, long deadlineNanos) {
-            return link.call(deadlineNanos, node -> node.meaning().ontologyPart(head, offset, deadlineNanos));
+            return link.callNode(deadlineNanos, node -> node.ontologies.ontologyPart(head, offset, deadlineNanos));
         }
 
         @Override
         public CompletionStage<Boolean> ontologyChanged(String asker, OntologyHead head, long deadlineNanos) {
-            return link.call(deadlineNanos, node -> node.meaning().ontologyChanged(asker, head, deadlineNanos));
+            return link.callNode(deadlineNanos, node -> node.ontologies.ontologyChanged(asker, head, deadlineNanos));
         }
     }
 
@@ -465,6 +515,11 @@ public final class SimulatedCluster {
         }
 
         private <T> CompletionStage<T> call(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
+            return callNode(deadlineNanos, node -> question.apply(node.cluster.self()));
+        }
+
+        private <T> CompletionStage<T> callNode(
+                long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
             CompletableFuture<T> answer = new CompletableFuture<>();
             StallDetector.Sent then = silence.sent(0);
             from.later(Duration.ofNanos(Math.max(0, deadlineNanos - nowNanos())), () -> {
@@ -475,7 +530,7 @@ public final class SimulatedCluster {
                     answer.completeExceptionally(new OutcomeUnknown("no answer from " + to));
                 }
             });
-            send(() -> reach(node -> question.apply(node.cluster.self())
+            send(() -> reach(node -> question.apply(node)
                     .whenComplete((value, error) -> send(() -> from.process.run(() -> {
                         if (answer.isDone()) {
                             return;
@@ -573,26 +628,6 @@ public final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.draw(callers, wanted, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.tokens(digest, after, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<Void> tokensChanged(List<String> tokens, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.tokensChanged(tokens, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.check(id, deadlineNanos));
-        }
-
-        @Override
         public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
             return call(deadlineNanos, node -> node.lookup(entries, deadlineNanos));
         }
@@ -626,8 +661,9 @@ public final class SimulatedCluster {
         }
 
         @Override
-        public InferencePeer meaning() {
-            return new MeaningLink(this);
+        public CompletionStage<LoggedChanges> changes(
+                ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+            return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
         }
 
         @Override

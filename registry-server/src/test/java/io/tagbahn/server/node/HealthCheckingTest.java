@@ -156,8 +156,7 @@ class HealthCheckingTest {
 
     private List<String> checking() {
         return cluster.ids().stream()
-                .filter(node ->
-                        cluster.node(node).cluster().health().orElseThrow().watched() == 1)
+                .filter(node -> cluster.node(node).healthStats().watched() == 1)
                 .toList();
     }
 
@@ -231,9 +230,8 @@ class HealthCheckingTest {
         Instance metadata = TestingCaller.instance("m", "s", "169.254.169.254", 80)
                 .setCheck(every500(CheckKind.HTTP).setDown(1));
         cluster.at("a").register(metadata);
-        TestingCluster.eventually(
-                () -> cluster.node("a").cluster().health().orElseThrow().unknown() > 2);
+        TestingCluster.eventually(() -> cluster.node("a").healthStats().unknown() > 2);
         assertThat(allHandOut("m")).isTrue();
-        assertThat(cluster.node("a").cluster().health().orElseThrow().failed()).isZero();
+        assertThat(cluster.node("a").healthStats().failed()).isZero();
     }
 }

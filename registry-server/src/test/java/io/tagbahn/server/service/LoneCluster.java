@@ -1,51 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /** A cluster of the node that is tested alone; its timer does nothing. */
 final class LoneCluster {
 
+    private static final ClusterConfig CONFIG = new ClusterConfig(
+            "tests",
+            1,
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1),
+            1 << 20,
+            200);
+
+    private static final Scheduler NEVER = (delay, task) -> () -> {};
+
     private LoneCluster() {}
 
     static InferenceEngine meaning(LongSupplier ticker) {
-        return new InferenceEngine(
-                NodeConfig.defaults().ontologies(),
-                OntologyFiles.inMemory(),
-                1,
-                1_000_000,
-                new InferenceEngine.LogTerms(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker));
+        return new InferenceEngine(NodeConfig.defaults().ontologies(), OntologyFiles.inMemory(), 1, 1_000_000, ticker);
     }
 
-    static Cluster of(LocalStore replica, InferenceEngine meaning, LongSupplier ticker, InstantSource clock) {
+    static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock) {
         return new Cluster(
                 "n",
-                new ClusterConfig(
-                        "tests",
-                        1,
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(1),
-                        1 << 20,
-                        200),
+                CONFIG,
                 Membership.alone(new ClusterMember(
                         "n",
                         HostPort.parse("127.0.0.1:1"),
@@ -56,13 +60,24 @@ final class LoneCluster {
                         MemberState.ALIVE,
                         1)),
                 replica,
-                meaning,
-                member -> {
+                new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker),
+                new PeerConnections<>(member -> {
                     throw new IllegalStateException("no other node is there: " + member);
-                },
-                (delay, task) -> () -> {},
+                }),
+                NEVER,
                 ticker,
                 clock,
+                new SplittableRandom(1));
+    }
+
+    static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine, LongSupplier ticker) {
+        return new OntologyReplicator(
+                engine.shelf(),
+                cluster.ownership(),
+                (id, view) -> Optional.empty(),
+                CONFIG,
+                NEVER,
+                ticker,
                 new SplittableRandom(1));
     }
 }

@@ -13,6 +13,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,17 +47,19 @@ class OntologyServiceTest {
             List.of(),
             words -> CompletableFuture.completedFuture(null));
     private final InferenceEngine meaning = LoneCluster.meaning(nanos::get);
-    private final Cluster cluster = LoneCluster.of(replica, meaning, nanos::get, clock);
+    private final Cluster cluster = LoneCluster.of(replica, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.ANSWER_BYTES_LEAST);
     private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", nanos::get);
-    private final OntologyService service = new OntologyService(guard, () -> cluster, limits, clock);
+    private final OntologyReplicator replicator = LoneCluster.ontologies(cluster, meaning, nanos::get);
+    private final OntologyService service = new OntologyService(guard, () -> cluster, () -> replicator, limits, clock);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
 
     @BeforeEach
     void start() {
-        meaning.start(replica);
+        replica.onEntries(meaning.indexer());
+        meaning.start();
         replica.start();
-        cluster.start();
+        cluster.start(List.of());
         guard.phase(Phase.READY);
         Awaitility.await().until(() -> meaning.shelf().isLoaded());
         CompletableFuture<Boolean> busy = new CompletableFuture<>();

@@ -61,17 +61,24 @@ class RegistryServiceTest {
                 return kept;
             });
     private final InferenceEngine meaning = LoneCluster.meaning(System::nanoTime);
-    private final Cluster cluster = LoneCluster.of(replica, meaning, System::nanoTime, InstantSource.system());
+    private final Cluster cluster = LoneCluster.of(replica, System::nanoTime, InstantSource.system());
     private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", System::nanoTime);
     private final RegistryService service = new RegistryService(
-            guard, replica, () -> cluster, new NodeInfo("n", "1", System.nanoTime(), 1), LIMITS, System::nanoTime);
+            guard,
+            replica,
+            () -> cluster,
+            meaning::closure,
+            new NodeInfo("n", "1", System.nanoTime(), 1),
+            LIMITS,
+            System::nanoTime);
     private final DiscoveryService discovery = new DiscoveryService(guard, replica, () -> cluster, LIMITS);
 
     @BeforeEach
     void start() {
-        meaning.start(replica);
+        replica.onEntries(meaning.indexer());
+        meaning.start();
         replica.start();
-        cluster.start();
+        cluster.start(List.of());
         guard.phase(Phase.READY);
     }
 

@@ -8,7 +8,8 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.Broadcast;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.TokenPage;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * How tokens get to every node: one that is made or revoked is told to all that can be reached, and nodes compare what they
  * know with each other, for those that could not.
  */
-public final class TokenReplicator {
+public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     /** After it a node that could not be told of a revocation has heard of it, if it can ask any other. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -39,7 +40,7 @@ public final class TokenReplicator {
 
     private final TokenTable tokens;
     private final Ownership state;
-    private final Replicas peers;
+    private final PeerLookup<TokenPeer> peers;
     private final Duration peerTimeout;
     private final Scheduler timer;
     private final LongSupplier ticker;
@@ -50,7 +51,7 @@ public final class TokenReplicator {
     public TokenReplicator(
             TokenTable tokens,
             Ownership state,
-            Replicas peers,
+            PeerLookup<TokenPeer> peers,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
@@ -68,6 +69,7 @@ public final class TokenReplicator {
         timer.after(Duration.ZERO, this::round);
     }
 
+    @Override
     public void close() {
         closed = true;
     }
@@ -86,30 +88,25 @@ public final class TokenReplicator {
         long latestNanos = ticker.getAsLong() + 2 * peerTimeout.toNanos();
         long untilNanos = latestNanos - deadlineNanos < 0 ? latestNanos : deadlineNanos;
         List<String> lines = changed.stream().map(TokenLine::of).toList();
-        List<String> missing = new ArrayList<>();
-        List<CompletionStage<?>> told = new ArrayList<>();
-        for (String node : others()) {
-            CompletionStage<Void> one = peers.get(node, state.view())
-                    .map(replica -> replica.tokensChanged(lines, untilNanos))
-                    .orElseGet(() -> CompletableFuture.failedFuture(new NotReady("it is gone", Optional.empty())));
-            told.add(one.whenComplete((done, error) -> {
-                if (error != null) {
-                    synchronized (missing) {
-                        missing.add(node);
-                    }
-                    log.warn(
-                            "node {} has not heard of {} yet: {}",
-                            node,
-                            changed,
-                            Futures.cause(error).toString());
-                }
-            }));
-        }
-        return Futures.all(told).thenApply(done -> {
-            synchronized (missing) {
-                return List.copyOf(missing);
-            }
-        });
+        return Broadcast.send(
+                state.view(),
+                peers,
+                peer -> peer.tokensChanged(lines, untilNanos).thenApply(done -> true),
+                (node, error) -> log.warn(
+                        "node {} has not heard of {} yet: {}",
+                        node,
+                        changed,
+                        error.map(Throwable::toString).orElse("")));
+    }
+
+    @Override
+    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
+        return CompletableFuture.completedFuture(tokens.page(state.node(), digest, after));
+    }
+
+    @Override
+    public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
+        return tokens.take(lines.stream().map(TokenLine::read).toList());
     }
 
     private List<String> others() {
@@ -149,7 +146,7 @@ public final class TokenReplicator {
 
     private CompletionStage<Void> fetch(String node, String digest, String after) {
         return peers.get(node, state.view())
-                .map(replica -> replica.tokens(digest, after, ticker.getAsLong() + peerTimeout.toNanos())
+                .map(peer -> peer.tokens(digest, after, ticker.getAsLong() + peerTimeout.toNanos())
                         .thenCompose(page -> take(node, digest, page)))
                 .orElseGet(() ->
                         CompletableFuture.failedFuture(new NotReady("node " + node + " is gone", Optional.empty())));

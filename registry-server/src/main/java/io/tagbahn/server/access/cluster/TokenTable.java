@@ -48,7 +48,7 @@ public final class TokenTable {
      *
      * @return fails with {@link Overloaded} where there would be too many
      */
-    public CompletionStage<Void> take(Collection<Token> tokens) {
+    CompletionStage<Void> take(Collection<Token> tokens) {
         TokenSet next;
         synchronized (this) {
             Instant now = clock.instant();
@@ -80,7 +80,7 @@ public final class TokenTable {
         return store.keep(List.copyOf(next.all()));
     }
 
-    public TokenPage page(ReplicaStatus node, String digest, String after) {
+    TokenPage page(ReplicaStatus node, String digest, String after) {
         TokenSet set = present;
         if (set.digest().equals(digest)) {
             return new TokenPage(node, set.digest(), List.of(), false);

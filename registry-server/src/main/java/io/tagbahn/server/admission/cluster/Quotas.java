@@ -2,12 +2,12 @@
 package io.tagbahn.server.admission.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.admission.CallerQuotas;
 import io.tagbahn.server.admission.QuotaAccounts;
 import io.tagbahn.server.admission.QuotaTerms;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,25 +27,27 @@ import org.slf4j.LoggerFactory;
  * <p>A caller's account is kept at the first owner of its name on the ring. Each node draws on it a few times a second, one
  * message to each node that keeps accounts of its callers.
  */
-public final class Quotas {
+public final class Quotas implements QuotaPeer, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Quotas.class);
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final String KEY = "caller:";
 
     /** Callers in one message. */
-    public static final int CALLERS_MAX = 1_000;
+    private static final int CALLERS_MAX = 1_000;
 
     private final QuotaTerms terms;
     private final CallerQuotas shares;
     private final QuotaAccounts accounts;
     private final Ownership state;
-    private final Replicas peers;
+    private final PeerLookup<QuotaPeer> peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private volatile boolean closed;
 
-    public Quotas(QuotaTerms terms, Ownership state, Replicas peers, Scheduler timer, LongSupplier ticker) {
+    /** @param peers the other nodes, without the stalled ones */
+    public Quotas(
+            QuotaTerms terms, Ownership state, PeerLookup<QuotaPeer> peers, Scheduler timer, LongSupplier ticker) {
         this.terms = terms;
         this.shares = new CallerQuotas(terms);
         this.accounts = new QuotaAccounts(terms);
@@ -58,8 +62,12 @@ public final class Quotas {
         return !terms.isLimited() || shares.take(caller, ticker.getAsLong());
     }
 
-    /** Draws on the accounts of callers that are kept here. */
-    public List<Long> draw(List<String> callers, List<Long> wanted) {
+    @Override
+    public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
+        if (callers.size() != wanted.size() || callers.size() > CALLERS_MAX) {
+            return CompletableFuture.failedFuture(new InvalidArgument(
+                    "wanted", wanted.size() + " of " + callers.size() + " callers; " + CALLERS_MAX + " are legal"));
+        }
         List<Long> drawn = new ArrayList<>(callers.size());
         for (int i = 0; i < callers.size(); i++) {
             drawn.add(
@@ -67,7 +75,7 @@ public final class Quotas {
                             ? accounts.draw(callers.get(i), wanted.get(i), ticker.getAsLong())
                             : wanted.get(i));
         }
-        return drawn;
+        return CompletableFuture.completedFuture(drawn);
     }
 
     public void start() {
@@ -76,7 +84,8 @@ public final class Quotas {
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         closed = true;
     }
 
@@ -98,7 +107,7 @@ public final class Quotas {
     }
 
     private void draw(String node, Map<String, Long> wanted, ClusterView view) {
-        Optional<Replica> account = peers.get(node, view).filter(peer -> !peer.isStalled());
+        Optional<QuotaPeer> account = peers.withLocal(this).get(node, view);
         if (account.isEmpty()) {
             return;
         }

@@ -74,8 +74,8 @@ public final class CatalogReader {
         return new ScatterGather<>(
                         view,
                         peers,
-                        replica -> replica.meaning()
-                                .changes(ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
+                        replica -> replica.changes(
+                                ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
                         LoggedChanges::node,
                         error -> false)
                 .ask()
@@ -175,13 +175,12 @@ public final class CatalogReader {
         return asked(
                         view,
                         position,
-                        (node, replica) -> replica.meaning()
-                                .changes(
-                                        ChangeLogs.Log.ENTRIES,
-                                        Optional.ofNullable(position.nodes().get(node)),
-                                        limit,
-                                        Duration.ZERO,
-                                        deadlineNanos))
+                        (node, replica) -> replica.changes(
+                                ChangeLogs.Log.ENTRIES,
+                                Optional.ofNullable(position.nodes().get(node)),
+                                limit,
+                                Duration.ZERO,
+                                deadlineNanos))
                 .thenApply(answers -> answers.flatMap(each -> merged(view, position, each, limit)));
     }
 

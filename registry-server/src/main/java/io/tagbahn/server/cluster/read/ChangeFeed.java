@@ -143,7 +143,6 @@ public final class ChangeFeed implements AutoCloseable {
             long deadlineNanos = ticker.getAsLong() + WAIT.plus(peerTimeout).toNanos();
             Optional<LogPosition> since = Optional.ofNullable(position);
             replica.get()
-                    .meaning()
                     .changes(ChangeLogs.Log.TOUCHES, since, CHANGES_MAX, WAIT, deadlineNanos)
                     .whenComplete((changes, error) -> {
                         if (error == null) {

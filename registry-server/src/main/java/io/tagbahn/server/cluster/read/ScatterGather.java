@@ -4,8 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
@@ -27,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nodes that fail or aren't whole are replaced by others as far as there are any.
  *
+ * @param <P> the role that receives the request
  * @param <A> the answer of a node
  */
-public final class ScatterGather<A> {
+public final class ScatterGather<P, A> {
 
     private final ClusterView view;
-    private final Replicas peers;
-    private final Function<Replica, CompletionStage<A>> question;
+    private final PeerLookup<P> peers;
+    private final Function<P, CompletionStage<A>> question;
     private final Function<A, ReplicaStatus> nodeOf;
     private final Predicate<Throwable> isFinal;
     private final Map<String, A> answers = new LinkedHashMap<>();
@@ -50,8 +50,8 @@ public final class ScatterGather<A> {
     /** @param isFinal whether an error is one of the question, which no other node would answer otherwise */
     public ScatterGather(
             ClusterView view,
-            Replicas peers,
-            Function<Replica, CompletionStage<A>> question,
+            PeerLookup<P> peers,
+            Function<P, CompletionStage<A>> question,
             Function<A, ReplicaStatus> nodeOf,
             Predicate<Throwable> isFinal) {
         this.view = view;
@@ -74,7 +74,7 @@ public final class ScatterGather<A> {
         }
         List<CompletionStage<?>> asked = new ArrayList<>();
         for (String node : needed) {
-            Optional<Replica> replica = peers.get(node, view);
+            Optional<P> replica = peers.get(node, view);
             if (replica.isPresent() && !isAnswered(node)) {
                 asked.add(question.apply(replica.get()).whenComplete((answer, error) -> take(node, answer, error)));
             }

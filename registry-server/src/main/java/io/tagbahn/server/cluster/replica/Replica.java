@@ -3,22 +3,23 @@ package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,22 +53,6 @@ public interface Replica {
     /** What is left of leases that are about to be ended elsewhere. */
     CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos);
 
-    /** Draws on the accounts of callers that the node keeps: what is wanted of each, or less. */
-    CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos);
-
-    /**
-     * Tokens that the node knows, behind an id.
-     *
-     * @param digest of all that the asker knows
-     */
-    CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos);
-
-    /** Tells of tokens that are new or revoked; completes once the node has them for good. */
-    CompletionStage<Void> tokensChanged(List<String> tokens, long deadlineNanos);
-
-    /** Has the node check an instance once, as its own record of that says. */
-    CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos);
-
     CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos);
 
     /** Entries in order, behind one of them, at most so many; those alone that the node holds for being their owner. */
@@ -88,6 +73,12 @@ public interface Replica {
     /** Where what is held here of instances differs from what should be: of those whose home of this rank asks. */
     CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos);
 
-    /** The same node, as to what tags mean. */
-    InferencePeer meaning();
+    /**
+     * Reads the node's change log from a position. If there are no changes yet, waits for some (a long poll).
+     *
+     * @param since if empty, returns only the log's current position
+     * @param limit maximum number of changes
+     */
+    CompletionStage<LoggedChanges> changes(
+            ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos);
 }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A deregistration goes on to the next home where the instance isn't known, since another may know it.
  */
-public final class PrimaryWrite {
+final class PrimaryWrite {
 
     /** What a home decided, and which one it was. */
-    public record Verdict(Replica by, WriteResponse decided) {}
+    record Verdict(Replica by, WriteResponse decided) {}
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
 

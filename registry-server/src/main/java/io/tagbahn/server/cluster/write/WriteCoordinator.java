@@ -22,7 +22,10 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.protocol.WriteResponse;
+import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.RegistrationStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -297,5 +300,17 @@ public final class WriteCoordinator {
                         copies -> to.get().apply(copies.changes(), untilNanos));
             }
         }
+    }
+
+    /** Sends a record that this node has changed in its own store, as a home, to the other homes and tag owners. */
+    public CompletionStage<Void> replicate(InstanceSnapshot changed, long deadlineNanos) {
+        ClusterView view = state.view();
+        if (view.isAlone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        WriteResponse response = new WriteResponse(
+                state.node(), changed.generation(), true, Optional.of(ExpectedCopies.record(changed)), List.of());
+        return telling.tell(view, new PrimaryWrite.Verdict(peers.self(), response), deadlineNanos)
+                .thenAccept(acks -> {});
     }
 }

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * <p>What could not be told is kept as a hint. Nodes that became owners while others were being told are told as well,
  * before anybody hears that it is done.
  */
-public final class WriteFanOut {
+final class WriteFanOut {
 
     /** How many changes of the view are followed; after more of them comparison finds what lacks. */
     private static final int VIEWS_MAX = 4;
@@ -42,8 +42,7 @@ public final class WriteFanOut {
     private final Duration peerTimeout;
     private final LongSupplier ticker;
 
-    public WriteFanOut(
-            Supplier<ClusterView> present, Replicas peers, Hints hints, Duration peerTimeout, LongSupplier ticker) {
+    WriteFanOut(Supplier<ClusterView> present, Replicas peers, Hints hints, Duration peerTimeout, LongSupplier ticker) {
         this.present = present;
         this.peers = peers;
         this.hints = hints;
@@ -58,7 +57,7 @@ public final class WriteFanOut {
      * @param better a node that knows something newer
      * @param newest generation that any of them knows
      */
-    public record Told(int homes, Optional<String> better, long newest) {}
+    record Told(int homes, Optional<String> better, long newest) {}
 
     /** What each node is to be told of a record. */
     static Map<String, Change> shares(ClusterView view, Change.RecordCopy record, List<String> removed) {
@@ -74,7 +73,7 @@ public final class WriteFanOut {
         return shares;
     }
 
-    public CompletionStage<Told> tell(ClusterView view, PrimaryWrite.Verdict verdict, long deadlineNanos) {
+    CompletionStage<Told> tell(ClusterView view, PrimaryWrite.Verdict verdict, long deadlineNanos) {
         Change.RecordCopy record = verdict.decided().record().orElseThrow();
         Collection<String> homes = view.homes(record.id());
         String by = verdict.by().id();

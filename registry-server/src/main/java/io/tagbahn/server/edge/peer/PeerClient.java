@@ -9,27 +9,28 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcClient;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.replica.RemoteReplica;
 import io.tagbahn.server.cluster.replica.StallDetector;
-import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
+import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireLease;
@@ -70,7 +71,7 @@ public final class PeerClient implements RemoteReplica {
     private final StallDetector silence = new StallDetector();
     private final Runnable lost;
     private final AtomicLong lostNanos = new AtomicLong();
-    private final InferencePeer meaning;
+    private final FeatureClient features;
 
     /**
      * A node that is connected with the first call.
@@ -99,7 +100,7 @@ public final class PeerClient implements RemoteReplica {
         this.caller = new PeerCaller(cluster, self);
         this.ring = ring;
         this.ticker = ticker;
-        this.meaning = new InferenceClient(this);
+        this.features = new FeatureClient(this);
     }
 
     @Override
@@ -117,8 +118,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "hello",
                 deadlineNanos,
-                io.tagbahn.thrift.peer.Peer.hello_args::new,
-                io.tagbahn.thrift.peer.Peer.hello_result::new,
+                Peer.hello_args::new,
+                Peer.hello_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -127,8 +128,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "decide",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.decide_args(from, WirePeer.toWire(decision), true),
-                io.tagbahn.thrift.peer.Peer.decide_result::new,
+                from -> new Peer.decide_args(from, WirePeer.toWire(decision), true),
+                Peer.decide_result::new,
                 result -> WirePeer.fromWire(result.getSuccess(), decision));
     }
 
@@ -137,8 +138,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "apply",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.apply_args(from, WireChange.toWire(changes)),
-                io.tagbahn.thrift.peer.Peer.apply_result::new,
+                from -> new Peer.apply_args(from, WireChange.toWire(changes)),
+                Peer.apply_result::new,
                 result -> {
                     if (result.getSuccess().getOutcomesSize() != changes.size()) {
                         throw new RegistryFault("node " + id + " said of "
@@ -154,8 +155,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "renew",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.renew_args(from, WireLease.toWire(leases)),
-                io.tagbahn.thrift.peer.Peer.renew_result::new,
+                from -> new Peer.renew_args(from, WireLease.toWire(leases)),
+                Peer.renew_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -164,53 +165,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "leases",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.leases_args(from, WireLease.toWire(leases)),
-                io.tagbahn.thrift.peer.Peer.leases_result::new,
-                result -> WirePeer.fromWire(result.getSuccess()));
-    }
-
-    @Override
-    public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
-        return call(
-                "draw",
-                deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.draw_args(from, callers, wanted),
-                io.tagbahn.thrift.peer.Peer.draw_result::new,
-                io.tagbahn.thrift.peer.Peer.draw_result::getSuccess);
-    }
-
-    @Override
-    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
-        return call(
-                "tokens",
-                deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.tokens_args(from, digest, after),
-                io.tagbahn.thrift.peer.Peer.tokens_result::new,
-                result -> WirePeer.fromWire(result.getSuccess()));
-    }
-
-    @Override
-    public CompletionStage<Void> tokensChanged(List<String> tokens, long deadlineNanos) {
-        return this
-                .<io.tagbahn.thrift.peer.Peer.tokensChanged_args,
-                        io.tagbahn.thrift.peer.Peer.tokensChanged_result._Fields,
-                        io.tagbahn.thrift.peer.Peer.tokensChanged_result, Boolean>
-                        call(
-                                "tokensChanged",
-                                deadlineNanos,
-                                from -> new io.tagbahn.thrift.peer.Peer.tokensChanged_args(from, tokens),
-                                io.tagbahn.thrift.peer.Peer.tokensChanged_result::new,
-                                result -> true)
-                .thenAccept(done -> {});
-    }
-
-    @Override
-    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
-        return call(
-                "check",
-                deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.check_args(from, instance.value()),
-                io.tagbahn.thrift.peer.Peer.check_result::new,
+                from -> new Peer.leases_args(from, WireLease.toWire(leases)),
+                Peer.leases_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -219,8 +175,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "lookup",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.lookup_args(from, entries),
-                io.tagbahn.thrift.peer.Peer.lookup_result::new,
+                from -> new Peer.lookup_args(from, entries),
+                Peer.lookup_result::new,
                 result -> WirePeer.fromWire(result.getSuccess(), PeerClient::peer));
     }
 
@@ -237,12 +193,12 @@ public final class PeerClient implements RemoteReplica {
                 "entries",
                 deadlineNanos,
                 from -> {
-                    var arguments = new io.tagbahn.thrift.peer.Peer.entries_args();
+                    var arguments = new Peer.entries_args();
                     arguments.setCaller(from).setPrefix(prefix).setLimit(limit);
                     after.ifPresent(arguments::setAfter);
                     return arguments;
                 },
-                io.tagbahn.thrift.peer.Peer.entries_result::new,
+                Peer.entries_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -251,9 +207,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "registrations",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.registrations_args(
-                        from, WirePeer.toWire(place), List.copyOf(among), limit),
-                io.tagbahn.thrift.peer.Peer.registrations_result::new,
+                from -> new Peer.registrations_args(from, WirePeer.toWire(place), List.copyOf(among), limit),
+                Peer.registrations_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -262,8 +217,8 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "copies",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.copies_args(from, WirePeer.toWire(place)),
-                io.tagbahn.thrift.peer.Peer.copies_result::new,
+                from -> new Peer.copies_args(from, WirePeer.toWire(place)),
+                Peer.copies_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -272,9 +227,9 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "copiesOf",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.copiesOf_args(
+                from -> new Peer.copiesOf_args(
                         from, ids.stream().map(InstanceId::value).toList(), asker),
-                io.tagbahn.thrift.peer.Peer.copiesOf_result::new,
+                Peer.copiesOf_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
@@ -287,14 +242,33 @@ public final class PeerClient implements RemoteReplica {
         return call(
                 "compare",
                 deadlineNanos,
-                from -> new io.tagbahn.thrift.peer.Peer.compare_args(from, rank, wire),
-                io.tagbahn.thrift.peer.Peer.compare_result::new,
+                from -> new Peer.compare_args(from, rank, wire),
+                Peer.compare_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
     @Override
-    public InferencePeer meaning() {
-        return meaning;
+    public CompletionStage<LoggedChanges> changes(
+            ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+        return call(
+                "changes",
+                deadlineNanos,
+                from -> {
+                    Peer.changes_args arguments = new Peer.changes_args()
+                            .setCaller(from)
+                            .setTouches(log == ChangeLogs.Log.TOUCHES)
+                            .setLimit(limit)
+                            .setWaitMillis(wait.toMillis());
+                    since.ifPresent(position -> arguments.setSince(WireLog.toWire(position)));
+                    return arguments;
+                },
+                Peer.changes_result::new,
+                result -> WireLog.fromWire(result.getSuccess()));
+    }
+
+    /** Returns the node's other roles, on the same connection. */
+    public FeatureClient features() {
+        return features;
     }
 
     <A extends TBase<?, ?>, F extends TFieldIdEnum, R extends TBase<R, F>, V> CompletionStage<V> call(

@@ -5,7 +5,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.edge.ThriftResults;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -33,12 +32,12 @@ public final class PeerEdge {
     /** Changes in one answer, which has to fit into a message. */
     private static final int CHANGES_MAX = 10_000;
 
-    private final Supplier<Replica> replica;
+    private final Supplier<LocalPeers> roles;
     private final PeerCaller here;
     private final LongSupplier ticker;
 
-    private PeerEdge(Supplier<Replica> replica, PeerCaller here, LongSupplier ticker) {
-        this.replica = replica;
+    private PeerEdge(Supplier<LocalPeers> roles, PeerCaller here, LongSupplier ticker) {
+        this.roles = roles;
         this.here = here;
         this.ticker = ticker;
     }
@@ -46,11 +45,11 @@ public final class PeerEdge {
     /**
      * The service of a node.
      *
-     * @param replica what it holds; throws {@link io.tagbahn.model.NotReady} until there is something
+     * @param roles what it holds; throws {@link io.tagbahn.model.NotReady} until there is something
      * @param cluster its name; calls from others are refused
      */
-    public static RpcService serviceOf(Supplier<Replica> replica, String cluster, String id, LongSupplier ticker) {
-        PeerEdge edge = new PeerEdge(replica, new PeerCaller(cluster, id), ticker);
+    public static RpcService serviceOf(Supplier<LocalPeers> roles, String cluster, String id, LongSupplier ticker) {
+        PeerEdge edge = new PeerEdge(roles, new PeerCaller(cluster, id), ticker);
         RpcService.Builder service = RpcService.builder();
         edge.addWrites(service);
         edge.addReads(service);
@@ -62,12 +61,12 @@ public final class PeerEdge {
     }
 
     private interface Question<V> {
-        CompletionStage<V> ask(Replica self, long deadlineNanos);
+        CompletionStage<V> ask(LocalPeers local, long deadlineNanos);
     }
 
     private <V> CompletionStage<V> admitted(Caller caller, RpcCall call, Question<V> question) {
         here.check(caller, call);
-        return question.ask(replica.get(), PeerCaller.deadlineNanos(caller, ticker));
+        return question.ask(roles.get(), PeerCaller.deadlineNanos(caller, ticker));
     }
 
     private void addWrites(RpcService.Builder service) {
@@ -76,7 +75,10 @@ public final class PeerEdge {
                 Peer.hello_args::new,
                 (arguments, call) -> ThriftResults.of(
                         new Peer.hello_result(),
-                        () -> admitted(arguments.getCaller(), call, Replica::hello)
+                        () -> admitted(
+                                        arguments.getCaller(),
+                                        call,
+                                        (local, deadline) -> local.replica().hello(deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.hello_result::setSuccess));
         service.method(
@@ -84,9 +86,10 @@ public final class PeerEdge {
                 Peer.decide_args::new,
                 (arguments, call) -> ThriftResults.of(
                         new Peer.decide_result(),
-                        () -> admitted(arguments.getCaller(), call, (self, deadline) -> {
+                        () -> admitted(arguments.getCaller(), call, (local, deadline) -> {
                             WriteRequest decision = WirePeer.fromWire(arguments.getDecision());
-                            return self.decide(decision, deadline)
+                            return local.replica()
+                                    .decide(decision, deadline)
                                     .thenApply(decided -> WirePeer.toWire(decided, decision, arguments.isBrief()));
                         }),
                         Peer.decide_result::setSuccess));
@@ -98,8 +101,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) ->
-                                                self.apply(WireChange.fromWire(arguments.getChanges()), deadline))
+                                        (local, deadline) -> local.replica()
+                                                .apply(WireChange.fromWire(arguments.getChanges()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.apply_result::setSuccess));
         service.method(
@@ -110,8 +113,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) ->
-                                                self.renew(WireLease.leases("leases", arguments.getLeases()), deadline))
+                                        (local, deadline) -> local.replica()
+                                                .renew(WireLease.leases("leases", arguments.getLeases()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.renew_result::setSuccess));
         service.method(
@@ -122,8 +125,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.leases(
-                                                WireLease.leases("leases", arguments.getLeases()), deadline))
+                                        (local, deadline) -> local.replica()
+                                                .leases(WireLease.leases("leases", arguments.getLeases()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.leases_result::setSuccess));
     }
@@ -137,7 +140,8 @@ public final class PeerEdge {
                         () -> admitted(
                                 arguments.getCaller(),
                                 call,
-                                (self, deadline) -> self.draw(arguments.getNames(), arguments.getWanted(), deadline)),
+                                (local, deadline) ->
+                                        local.quotas().draw(arguments.getNames(), arguments.getWanted(), deadline)),
                         Peer.draw_result::setSuccess));
         service.method(
                 "lookup",
@@ -147,7 +151,7 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.lookup(arguments.getEntries(), deadline))
+                                        (local, deadline) -> local.replica().lookup(arguments.getEntries(), deadline))
                                 .thenApply(looked -> WirePeer.toWire(
                                         looked, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
                         Peer.lookup_result::setSuccess));
@@ -159,11 +163,12 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.entries(
-                                                arguments.getPrefix(),
-                                                Optional.ofNullable(arguments.getAfter()),
-                                                arguments.getLimit(),
-                                                deadline))
+                                        (local, deadline) -> local.replica()
+                                                .entries(
+                                                        arguments.getPrefix(),
+                                                        Optional.ofNullable(arguments.getAfter()),
+                                                        arguments.getLimit(),
+                                                        deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.entries_result::setSuccess));
     }
@@ -177,8 +182,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) ->
-                                                self.tokens(arguments.getDigest(), arguments.getAfter(), deadline))
+                                        (local, deadline) -> local.tokens()
+                                                .tokens(arguments.getDigest(), arguments.getAfter(), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.tokens_result::setSuccess));
         service.method(
@@ -189,7 +194,7 @@ public final class PeerEdge {
                         () -> admitted(
                                 arguments.getCaller(),
                                 call,
-                                (self, deadline) -> self.tokensChanged(arguments.getTokens(), deadline)),
+                                (local, deadline) -> local.tokens().tokensChanged(arguments.getTokens(), deadline)),
                         (result, done) -> {}));
     }
 
@@ -202,8 +207,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) ->
-                                                self.check(new InstanceId(arguments.getInstanceId()), deadline))
+                                        (local, deadline) -> local.health()
+                                                .check(new InstanceId(arguments.getInstanceId()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.check_result::setSuccess));
     }
@@ -217,11 +222,12 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.registrations(
-                                                WirePeer.fromWire(arguments.getPlace()),
-                                                Set.copyOf(arguments.getAmong()),
-                                                arguments.getLimit(),
-                                                deadline))
+                                        (local, deadline) -> local.replica()
+                                                .registrations(
+                                                        WirePeer.fromWire(arguments.getPlace()),
+                                                        Set.copyOf(arguments.getAmong()),
+                                                        arguments.getLimit(),
+                                                        deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.registrations_result::setSuccess));
         service.method(
@@ -232,10 +238,11 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.copies(
-                                                arguments.getCaller().getNode(),
-                                                WirePeer.fromWire(arguments.getPlace()),
-                                                deadline))
+                                        (local, deadline) -> local.replica()
+                                                .copies(
+                                                        arguments.getCaller().getNode(),
+                                                        WirePeer.fromWire(arguments.getPlace()),
+                                                        deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.copies_result::setSuccess));
         service.method(
@@ -246,8 +253,9 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.copiesOf(
-                                                arguments.getNode(), ids(arguments.getInstanceIds()), deadline))
+                                        (local, deadline) -> local.replica()
+                                                .copiesOf(
+                                                        arguments.getNode(), ids(arguments.getInstanceIds()), deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.copiesOf_result::setSuccess));
         service.method(
@@ -258,21 +266,22 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.compare(
-                                                arguments.getCaller().getNode(),
-                                                arguments.getRank(),
-                                                arguments.getBuckets().stream()
-                                                        .mapToLong(Long::longValue)
-                                                        .toArray(),
-                                                deadline))
+                                        (local, deadline) -> local.replica()
+                                                .compare(
+                                                        arguments.getCaller().getNode(),
+                                                        arguments.getRank(),
+                                                        arguments.getBuckets().stream()
+                                                                .mapToLong(Long::longValue)
+                                                                .toArray(),
+                                                        deadline))
                                 .thenApply(WirePeer::toWire),
                         Peer.compare_result::setSuccess));
     }
 
     private static CompletionStage<LoggedChanges> changes(
-            Replica self, Peer.changes_args arguments, long deadlineNanos) {
+            LocalPeers local, Peer.changes_args arguments, long deadlineNanos) {
         long waitMillis = Math.max(0, Math.min(CHANGES_WAIT_MILLIS_MAX, arguments.getWaitMillis()));
-        return self.meaning()
+        return local.replica()
                 .changes(
                         arguments.isTouches() ? ChangeLogs.Log.TOUCHES : ChangeLogs.Log.ENTRIES,
                         Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
@@ -290,7 +299,7 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> changes(self, arguments, deadline))
+                                        (local, deadline) -> changes(local, arguments, deadline))
                                 .thenApply(WireLog::toWire),
                         Peer.changes_result::setSuccess));
         service.method(
@@ -301,7 +310,7 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.meaning()
+                                        (local, deadline) -> local.inference()
                                                 .match(WireMatch.fromWire(arguments.getQuestion()), deadline))
                                 .thenApply(matched -> WireMatch.toWire(
                                         matched, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
@@ -314,7 +323,8 @@ public final class PeerEdge {
                         () -> admitted(
                                         arguments.getCaller(),
                                         call,
-                                        (self, deadline) -> self.meaning().ontologies(arguments.getDigest(), deadline))
+                                        (local, deadline) ->
+                                                local.ontologies().ontologies(arguments.getDigest(), deadline))
                                 .thenApply(WireOntologyHead::toWire),
                         Peer.ontologies_result::setSuccess));
         service.method(
@@ -325,7 +335,7 @@ public final class PeerEdge {
                         () -> admitted(
                                 arguments.getCaller(),
                                 call,
-                                (self, deadline) -> self.meaning()
+                                (local, deadline) -> local.ontologies()
                                         .ontologyPart(
                                                 WireOntologyHead.fromWire(arguments.getHead()),
                                                 arguments.getOffset(),
@@ -339,7 +349,7 @@ public final class PeerEdge {
                         () -> admitted(
                                 arguments.getCaller(),
                                 call,
-                                (self, deadline) -> self.meaning()
+                                (local, deadline) -> local.ontologies()
                                         .ontologyChanged(
                                                 arguments.getCaller().getNode(),
                                                 WireOntologyHead.fromWire(arguments.getHead()),

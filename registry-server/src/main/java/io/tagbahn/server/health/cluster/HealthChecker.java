@@ -8,19 +8,15 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.cluster.write.PrimaryWrite;
-import io.tagbahn.server.cluster.write.WriteFanOut;
+import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.HealthEffect;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.protocol.CheckResponse;
-import io.tagbahn.server.protocol.WriteResponse;
-import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.store.CheckedInstance;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
@@ -41,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>As another home of an instance it checks that once when it is asked to, by its own record of it: who asks can name
  * no other address.
  */
-public final class HealthChecker {
+public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     /** How often it looks which instances it is to check. */
     static final Duration SYNC = Duration.ofMillis(500);
@@ -59,8 +55,8 @@ public final class HealthChecker {
     private final Prober prober;
     private final LocalStore replica;
     private final Ownership state;
-    private final Replicas peers;
-    private final WriteFanOut telling;
+    private final PeerLookup<HealthPeer> peers;
+    private final WriteCoordinator coordinator;
     private final Duration peerTimeout;
     private final Scheduler timer;
     private final LongSupplier ticker;
@@ -71,13 +67,14 @@ public final class HealthChecker {
     private long warnedNanos;
     private volatile boolean closed;
 
+    /** @param peers the other nodes, without the stalled ones */
     public HealthChecker(
             HealthChecks checks,
             Prober prober,
             LocalStore replica,
             Ownership state,
-            Replicas peers,
-            WriteFanOut telling,
+            PeerLookup<HealthPeer> peers,
+            WriteCoordinator coordinator,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker) {
@@ -86,7 +83,7 @@ public final class HealthChecker {
         this.replica = replica;
         this.state = state;
         this.peers = peers;
-        this.telling = telling;
+        this.coordinator = coordinator;
         this.peerTimeout = peerTimeout;
         this.timer = timer;
         this.ticker = ticker;
@@ -103,6 +100,7 @@ public final class HealthChecker {
         }
     }
 
+    @Override
     public void close() {
         closed = true;
     }
@@ -208,10 +206,10 @@ public final class HealthChecker {
     private void ask(HealthEffect.Ask ask) {
         InstanceId id = ask.instance().id();
         ClusterView view = state.view();
-        List<Replica> others = new ArrayList<>();
+        List<HealthPeer> others = new ArrayList<>();
         for (String home : view.homes(id)) {
             if (!home.equals(view.self())) {
-                peers.get(home, view).filter(peer -> !peer.isStalled()).ifPresent(others::add);
+                peers.get(home, view).ifPresent(others::add);
             }
         }
         Duration timeout = ask.instance().check().map(HealthCheck::timeout).orElse(Duration.ZERO);
@@ -228,7 +226,8 @@ public final class HealthChecker {
         });
     }
 
-    private CompletionStage<List<CheckResponse.Outcome>> askAll(List<Replica> others, InstanceId id, Duration timeout) {
+    private CompletionStage<List<CheckResponse.Outcome>> askAll(
+            List<HealthPeer> others, InstanceId id, Duration timeout) {
         List<CompletableFuture<CheckResponse.Outcome>> asked = others.stream()
                 .map(other -> ask(other, id, timeout).toCompletableFuture())
                 .toList();
@@ -237,7 +236,7 @@ public final class HealthChecker {
     }
 
     private CompletionStage<List<CheckResponse.Outcome>> askFirst(
-            List<Replica> others, int index, InstanceId id, Duration timeout) {
+            List<HealthPeer> others, int index, InstanceId id, Duration timeout) {
         if (index == others.size()) {
             return CompletableFuture.completedFuture(List.of());
         }
@@ -248,7 +247,7 @@ public final class HealthChecker {
     }
 
     /** One that doesn't answer, or is of a version that checks nothing, can't say. */
-    private CompletionStage<CheckResponse.Outcome> ask(Replica other, InstanceId id, Duration timeout) {
+    private CompletionStage<CheckResponse.Outcome> ask(HealthPeer other, InstanceId id, Duration timeout) {
         return other.check(id, ticker.getAsLong() + timeout.toNanos())
                 .handle((checked, error) -> error == null ? checked.outcome() : CheckResponse.Outcome.UNKNOWN);
     }
@@ -276,23 +275,23 @@ public final class HealthChecker {
         synchronized (checks) {
             checks.declared(declare, held.verdict(), ticker.getAsLong());
         }
-        ClusterView view = state.view();
-        if (!view.isAlone()) {
-            WriteResponse decided = new WriteResponse(
-                    state.node(), held.generation(), true, Optional.of(ExpectedCopies.record(held)), List.of());
-            // What can't be told now is kept as a hint, and found by comparison at the latest.
-            telling.tell(view, new PrimaryWrite.Verdict(peers.self(), decided), deadlineNanos)
-                    .exceptionally(error -> {
-                        log.debug("not all have heard of instance {}", held.id(), error);
-                        return null;
-                    });
-        }
+        // Nodes that miss it get it through hinted handoff, or through anti-entropy at the latest.
+        coordinator.replicate(held, deadlineNanos).exceptionally(error -> {
+            log.debug("not all have heard of instance {}", held.id(), error);
+            return null;
+        });
     }
 
     // ------------------------------------------------------------ as another home
 
+    @Override
+    public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
+        return once(id, deadlineNanos)
+                .thenApply(result -> new CheckResponse(state.node(), result.outcome(), result.reason()));
+    }
+
     /** Checks an instance once; nothing is known of one whose record isn't here. */
-    public CompletionStage<ProbeResult> once(InstanceId id, long deadlineNanos) {
+    private CompletionStage<ProbeResult> once(InstanceId id, long deadlineNanos) {
         return replica.write(
                         deadlineNanos,
                         (store, now) -> store.held(id, now)

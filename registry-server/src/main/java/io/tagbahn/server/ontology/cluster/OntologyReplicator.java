@@ -4,21 +4,22 @@ package io.tagbahn.server.ontology.cluster;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.replica.Broadcast;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Changes of one IRI are ordered the same everywhere, so that nodes come to the same set in whatever order they hear.
  */
-public final class OntologyReplicator {
+public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Bytes of one part of a document: it has to fit into a message. */
-    public static final int PART_BYTES = 1 << 20;
+    static final int PART_BYTES = 1 << 20;
 
     /** While this node doesn't know yet what is in force; twice as long after each time, up to {@link #RETRY}. */
     private static final Duration UNTIL_KNOWN = Duration.ofMillis(50);
@@ -58,13 +59,14 @@ public final class OntologyReplicator {
 
     private final OntologyRepository shelf;
     private final Ownership state;
+    private final PeerLookup<OntologyPeer> peers;
     private final Duration interval;
     private final Duration peerTimeout;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
-    private volatile @Nullable Replicas peers;
+
     private volatile boolean compared;
     /** Of one round after the other. */
     private volatile Duration untilKnown = UNTIL_KNOWN;
@@ -78,12 +80,14 @@ public final class OntologyReplicator {
     public OntologyReplicator(
             OntologyRepository shelf,
             Ownership state,
+            PeerLookup<OntologyPeer> peers,
             ClusterConfig config,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
         this.shelf = shelf;
         this.state = state;
+        this.peers = peers;
         this.interval = config.repairInterval();
         this.peerTimeout = config.peerTimeout();
         this.timer = timer;
@@ -91,8 +95,7 @@ public final class OntologyReplicator {
         this.random = random;
     }
 
-    public void start(Replicas reached) {
-        peers = reached;
+    public void start() {
         timer.after(Duration.ZERO, this::round);
     }
 
@@ -101,16 +104,13 @@ public final class OntologyReplicator {
         return shelf.isLoaded() && (compared || state.view().isAlone());
     }
 
-    private Optional<InferencePeer> peer(String node) {
-        Replicas known = peers;
-        return known == null ? Optional.empty() : known.get(node, state.view()).map(Replica::meaning);
+    /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
+    public OntologyRepository repository() {
+        return shelf;
     }
 
-    private List<String> others() {
-        ClusterView view = state.view();
-        return view.reachable().keySet().stream()
-                .filter(node -> !node.equals(view.self()))
-                .toList();
+    private Optional<OntologyPeer> peer(String node) {
+        return peers.get(node, state.view());
     }
 
     // ------------------------------------------------------------ changes
@@ -127,34 +127,20 @@ public final class OntologyReplicator {
     }
 
     private CompletionStage<List<String>> tell(OntologyHead head, long deadlineNanos) {
-        List<String> missing = new ArrayList<>();
-        List<CompletionStage<?>> told = new ArrayList<>();
-        String self = state.view().self();
-        for (String node : others()) {
-            peer(node)
-                    .ifPresent(replica -> told.add(replica.ontologyChanged(self, head, deadlineNanos)
-                            .whenComplete((has, error) -> {
-                                if (error != null || !has) {
-                                    synchronized (missing) {
-                                        missing.add(node);
-                                    }
-                                    log.warn(
-                                            "node {} has not taken ontology {} yet{}",
-                                            node,
-                                            head.iri(),
-                                            error == null ? "" : ": " + Futures.cause(error));
-                                }
-                            })));
-        }
-        return Futures.all(told).thenApply(done -> {
-            synchronized (missing) {
-                return List.copyOf(missing);
-            }
-        });
+        ClusterView view = state.view();
+        return Broadcast.send(
+                view,
+                peers,
+                peer -> peer.ontologyChanged(view.self(), head, deadlineNanos),
+                (node, error) -> log.warn(
+                        "node {} has not taken ontology {} yet{}",
+                        node,
+                        head.iri(),
+                        error.map(cause -> ": " + cause).orElse("")));
     }
 
     /** Gets a change from another node and takes it into force; true where it, or something newer, is. */
-    public CompletionStage<Boolean> fetch(String from, OntologyHead head, long deadlineNanos) {
+    private CompletionStage<Boolean> fetch(String from, OntologyHead head, long deadlineNanos) {
         if (!shelf.isLoaded()) {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still reading its ontologies", Optional.of(RETRY)));
@@ -190,7 +176,7 @@ public final class OntologyReplicator {
         if (offset == into.length) {
             return CompletableFuture.completedFuture(into);
         }
-        Optional<InferencePeer> peer = peer(from);
+        Optional<OntologyPeer> peer = peer(from);
         if (peer.isEmpty()) {
             return CompletableFuture.failedFuture(new NotReady("node " + from + " is gone", Optional.empty()));
         }
@@ -206,7 +192,7 @@ public final class OntologyReplicator {
     }
 
     /** The document of a head that this node holds. */
-    public CompletionStage<byte[]> bytes(OntologyHead head) {
+    private CompletionStage<byte[]> bytes(OntologyHead head) {
         Kept kept = last.get();
         if (kept != null && kept.head().equals(head) && !kept.document().isCompletedExceptionally()) {
             return kept.document();
@@ -285,7 +271,7 @@ public final class OntologyReplicator {
     /** Gets from another node what it knows better. */
     private CompletionStage<Void> compare(String node) {
         OntologySet set = shelf.present();
-        Optional<InferencePeer> peer = peer(node);
+        Optional<OntologyPeer> peer = peer(node);
         if (peer.isEmpty()) {
             return CompletableFuture.failedFuture(new NotReady("node " + node + " is gone", Optional.empty()));
         }
@@ -315,6 +301,40 @@ public final class OntologyReplicator {
         return all;
     }
 
+    // ------------------------------------------------------------ requests from other nodes
+
+    @Override
+    public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
+        if (!shelf.isLoaded()) {
+            return CompletableFuture.failedFuture(
+                    new NotReady("the node is still reading its ontologies", Optional.of(Duration.ofSeconds(1))));
+        }
+        OntologySet set = shelf.present();
+        List<OntologyHead> heads = set.digest().equals(digest)
+                ? List.of()
+                : List.copyOf(set.heads().values());
+        return CompletableFuture.completedFuture(new OntologyHeads(state.node(), set.digest(), heads));
+    }
+
+    @Override
+    public CompletionStage<byte[]> ontologyPart(OntologyHead head, int offset, long deadlineNanos) {
+        if (head.isRemoved()) {
+            return CompletableFuture.failedFuture(new NotFound(head.iri() + " was removed"));
+        }
+        return bytes(head).thenApply(document -> {
+            if (offset < 0 || offset > document.length) {
+                throw new InvalidArgument("offset", offset + " is not within 0.." + document.length);
+            }
+            return Arrays.copyOfRange(document, offset, (int) Math.min(document.length, (long) offset + PART_BYTES));
+        });
+    }
+
+    @Override
+    public CompletionStage<Boolean> ontologyChanged(String sender, OntologyHead head, long deadlineNanos) {
+        return fetch(sender, head, deadlineNanos);
+    }
+
+    @Override
     public void close() {
         closed = true;
     }

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/** Serves long polls on this node's change logs. */
+final class ChangeLogServer {
+
+    /** Changes within this window wake the waiting readers once. */
+    private static final Duration WAKE_AFTER = Duration.ofMillis(10);
+
+    private final ChangeLogs changes;
+    private final Ownership state;
+    private final Scheduler timer;
+    private final LongSupplier ticker;
+    private final AtomicBoolean wakeScheduled = new AtomicBoolean();
+
+    ChangeLogServer(ChangeLogs changes, Ownership state, Scheduler timer, LongSupplier ticker) {
+        this.changes = changes;
+        this.state = state;
+        this.timer = timer;
+        this.ticker = ticker;
+    }
+
+    /** Schedules one wake-up of the waiting readers, unless one is already scheduled. */
+    void wakeSoon() {
+        if (wakeScheduled.compareAndSet(false, true)) {
+            timer.after(WAKE_AFTER, () -> {
+                wakeScheduled.set(false);
+                changes.wake();
+            });
+        }
+    }
+
+    CompletionStage<LoggedChanges> changes(ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait) {
+
+        ChangeLogs.Read read = changes.read(log, since, limit);
+        long untilNanos = ticker.getAsLong() + wait.toNanos();
+        if (isWorthTelling(read, since) || wait.isZero()) {
+            return CompletableFuture.completedFuture(told(read));
+        }
+        return awaited(log, since, limit, untilNanos);
+    }
+
+    private static boolean isWorthTelling(ChangeLogs.Read read, Optional<LogPosition> since) {
+        return since.isEmpty() || read.reset() || !read.changes().isEmpty();
+    }
+
+    private LoggedChanges told(ChangeLogs.Read read) {
+        return new LoggedChanges(state.node(), read.next(), read.reset(), read.changes());
+    }
+
+    private CompletionStage<LoggedChanges> awaited(
+            ChangeLogs.Log log, Optional<LogPosition> since, int limit, long untilNanos) {
+
+        CompletableFuture<Boolean> woken = changes.next().toCompletableFuture();
+        ChangeLogs.Read read = changes.read(log, since, limit); // what came before the wait began
+        long leftNanos = untilNanos - ticker.getAsLong();
+        if (isWorthTelling(read, since) || leftNanos <= 0) {
+            changes.forget(woken);
+            return CompletableFuture.completedFuture(told(read));
+        }
+        Scheduler.Scheduled end = timer.after(Duration.ofNanos(leftNanos), () -> {
+            changes.forget(woken);
+            woken.complete(false);
+        });
+        return woken.whenComplete((more, error) -> end.cancel())
+                .thenCompose(more -> awaited(log, since, limit, untilNanos));
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.ownership;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Membership;
+import io.tagbahn.server.cluster.view.NodeStage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/** Graceful leave: takes this node off the pending ring and waits until the others have copied what it owned. */
+public final class Decommission {
+
+    private static final Duration LEAVE_STEP = Duration.ofMillis(50);
+
+    private final Ownership state;
+    private final Membership membership;
+    private final Replicas peers;
+    private final ClusterConfig config;
+    private final LongSupplier ticker;
+
+    public Decommission(
+            Ownership state, Membership membership, Replicas peers, ClusterConfig config, LongSupplier ticker) {
+        this.state = state;
+        this.membership = membership;
+        this.peers = peers;
+        this.config = config;
+        this.ticker = ticker;
+    }
+
+    /**
+     * Hands over this node's data and leaves the membership. Blocks for up to {@link ClusterConfig#handover}, so it must
+     * not run on a thread that serves requests.
+     */
+    public void leave() {
+        if (!state.view().isAlone()) {
+            long endNanos = ticker.getAsLong() + config.handover().toNanos();
+            beginLeaving();
+            while (ticker.getAsLong() - endNanos < 0
+                    && !othersHaveTakenOver(endNanos).toCompletableFuture().join()) {
+                if (!pause()) {
+                    break;
+                }
+            }
+        }
+        membership.close();
+    }
+
+    /** Announces that this node is leaving. */
+    public void beginLeaving() {
+        membership.announce(NodeStage.LEAVING);
+    }
+
+    /** Whether all others hold what this node leaves to them. */
+    public CompletionStage<Boolean> othersHaveTakenOver(long endNanos) {
+        ClusterView view = state.view();
+        if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
+            return CompletableFuture.completedFuture(true); // nobody is left who could
+        }
+        if (view.nextRing().member(view.self()).isPresent()) {
+            return CompletableFuture.completedFuture(false); // word of it has not come round to this node itself
+        }
+        AtomicBoolean all = new AtomicBoolean(true);
+        List<CompletionStage<?>> asked = new ArrayList<>();
+        for (String node : view.reachable().keySet()) {
+            Optional<Replica> peer = peers.get(node, view);
+            if (node.equals(view.self()) || peer.isEmpty() || peer.get().isStalled()) {
+                continue;
+            }
+            asked.add(peer.get()
+                    .hello(Math.min(
+                            endNanos, ticker.getAsLong() + config.peerTimeout().toNanos()))
+                    .whenComplete((there, error) -> {
+                        if (error != null || !there.filled() || there.ring() != view.hash()) {
+                            all.set(false);
+                        }
+                    }));
+        }
+        return Futures.all(asked).thenApply(done -> all.get());
+    }
+
+    private static boolean pause() {
+        try {
+            Thread.sleep(LEAVE_STEP.toMillis());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.repair;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.replication.Hints;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hinted handoff: periodically sends each reachable node the writes that it missed, in batches.
+ *
+ * <p>Hints are bounded in number and age. Anti-entropy repairs whatever is dropped.
+ */
+public final class HintedHandoff {
+
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private static final Logger log = LoggerFactory.getLogger(HintedHandoff.class);
+
+    private final Hints hints;
+    private final Ownership state;
+    private final Replicas peers;
+    private final ClusterConfig config;
+    private final Scheduler timer;
+    private final LongSupplier ticker;
+    private volatile boolean closed;
+
+    public HintedHandoff(
+            Hints hints, Ownership state, Replicas peers, ClusterConfig config, Scheduler timer, LongSupplier ticker) {
+        this.hints = hints;
+        this.state = state;
+        this.peers = peers;
+        this.config = config;
+        this.timer = timer;
+        this.ticker = ticker;
+    }
+
+    public void start() {
+        timer.after(INTERVAL, this::sendHints);
+    }
+
+    private void sendHints() {
+        ClusterView view = state.view();
+        hints.keepOnly(view.reachable().keySet());
+        for (String node : view.reachable().keySet()) {
+            peers.get(node, view).ifPresent(this::sendHints);
+        }
+        if (!closed) {
+            timer.after(INTERVAL, this::sendHints);
+        }
+    }
+
+    private void sendHints(Replica peer) {
+        long nowNanos = ticker.getAsLong();
+        long untilNanos = nowNanos + config.peerTimeout().toNanos();
+        if (peer.isStalled()) {
+            // An answer ends the stall, and what it has missed is due at once.
+            peer.hello(untilNanos).thenAccept(there -> sendHints(peer));
+            return;
+        }
+        List<Change> changes = hints.take(peer.id(), CopyTransfer.CHANGES_MAX, config.copyBytesMax(), nowNanos);
+        if (changes.isEmpty()) {
+            return;
+        }
+        peer.apply(changes, untilNanos).whenComplete((applied, error) -> {
+            if (error == null) {
+                sendHints(peer);
+            } else if (isWorthAgain(Futures.cause(error))) {
+                changes.forEach(change -> hints.add(peer.id(), change, nowNanos));
+            } else if (!closed) {
+                log.warn(
+                        "node {} can't be told of {} changes: {}",
+                        peer.id(),
+                        changes.size(),
+                        Futures.cause(error).toString());
+            }
+        });
+    }
+
+    private static boolean isWorthAgain(Throwable failure) {
+        return failure instanceof Unreachable
+                || failure instanceof OutcomeUnknown
+                || failure instanceof NotReady
+                || failure instanceof Overloaded;
+    }
+
+    public void close() {
+        closed = true;
+    }
+}

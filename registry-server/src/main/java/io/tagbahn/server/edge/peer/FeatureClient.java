@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.access.cluster.TokenPeer;
+import io.tagbahn.server.admission.cluster.QuotaPeer;
+import io.tagbahn.server.health.cluster.HealthPeer;
+import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.ontology.cluster.OntologyPeer;
+import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.MatchRequest;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.thrift.peer.Peer;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Another node's roles other than that of a replica. Calls share the connection of its {@link PeerClient}. */
+public final class FeatureClient implements InferencePeer, OntologyPeer, TokenPeer, QuotaPeer, HealthPeer {
+
+    private final PeerClient client;
+
+    FeatureClient(PeerClient client) {
+        this.client = client;
+    }
+
+    @Override
+    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
+        return client.call(
+                "match",
+                deadlineNanos,
+                from -> new Peer.match_args(from, WireMatch.toWire(question)),
+                Peer.match_result::new,
+                result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
+    }
+
+    @Override
+    public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
+        return client.call(
+                "ontologies",
+                deadlineNanos,
+                from -> new Peer.ontologies_args(from, digest),
+                Peer.ontologies_result::new,
+                result -> WireOntologyHead.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<byte[]> ontologyPart(OntologyHead head, int offset, long deadlineNanos) {
+        return client.call(
+                "ontologyPart",
+                deadlineNanos,
+                from -> new Peer.ontologyPart_args(from, WireOntologyHead.toWire(head), offset),
+                Peer.ontologyPart_result::new,
+                Peer.ontologyPart_result::getSuccess);
+    }
+
+    @Override
+    public CompletionStage<Boolean> ontologyChanged(String sender, OntologyHead head, long deadlineNanos) {
+        return client.call(
+                "ontologyChanged",
+                deadlineNanos,
+                from -> new Peer.ontologyChanged_args(from, WireOntologyHead.toWire(head)),
+                Peer.ontologyChanged_result::new,
+                Peer.ontologyChanged_result::isSuccess);
+    }
+
+    @Override
+    public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
+        return client.call(
+                "draw",
+                deadlineNanos,
+                from -> new Peer.draw_args(from, callers, wanted),
+                Peer.draw_result::new,
+                Peer.draw_result::getSuccess);
+    }
+
+    @Override
+    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
+        return client.call(
+                "tokens",
+                deadlineNanos,
+                from -> new Peer.tokens_args(from, digest, after),
+                Peer.tokens_result::new,
+                result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Void> tokensChanged(List<String> tokens, long deadlineNanos) {
+        return client.call(
+                        "tokensChanged",
+                        deadlineNanos,
+                        from -> new Peer.tokensChanged_args(from, tokens),
+                        Peer.tokensChanged_result::new,
+                        result -> true)
+                .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
+        return client.call(
+                "check",
+                deadlineNanos,
+                from -> new Peer.check_args(from, instance.value()),
+                Peer.check_result::new,
+                result -> WirePeer.fromWire(result.getSuccess()));
+    }
+}

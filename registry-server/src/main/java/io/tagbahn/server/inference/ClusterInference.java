@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.PeerLookup;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/** Answers semantic queries across the cluster. Thread-safe. */
+public final class ClusterInference {
+
+    private final InferenceEngine engine;
+    private final Ownership ownership;
+    private final PeerLookup<InferencePeer> peers;
+    private final Scheduler timer;
+    private final LongSupplier ticker;
+
+    /** @param peers all nodes, this one included */
+    public ClusterInference(
+            InferenceEngine engine,
+            Ownership ownership,
+            PeerLookup<InferencePeer> peers,
+            Scheduler timer,
+            LongSupplier ticker) {
+        this.engine = engine;
+        this.ownership = ownership;
+        this.peers = peers;
+        this.timer = timer;
+        this.ticker = ticker;
+    }
+
+    /** Returns the compiled closure of the ontologies that are active on this node. */
+    public Closure closure() {
+        return engine.closure();
+    }
+
+    /** Finds the tags that match a query, and the instances that carry them. */
+    public CompletionStage<SemanticLookupResult> match(MatchQuery query, long deadlineNanos) {
+        return new SemanticLookup(query, engine, ownership, peers, timer, ticker, deadlineNanos).find();
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.server.admission.cluster.Quotas;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.edge.peer.LocalPeers;
+import io.tagbahn.server.health.cluster.HealthChecker;
+import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.watch.WatchHub;
+
+/**
+ * The cluster and the features built on it. They exist together, from the moment the node has joined.
+ *
+ * @param localPeers the same parts, as the roles that other nodes call
+ */
+record ClusterParts(
+        Cluster cluster,
+        ClusterInference inference,
+        OntologyReplicator ontologies,
+        Quotas quotas,
+        HealthChecker health,
+        WatchHub watches,
+        LocalPeers localPeers) {}
