@@ -24,13 +24,11 @@ import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.Node;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -39,8 +37,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/client.md; what stands between the marks stands there too. */
+/** Runs the examples of docs/client.md and checks that the page contains the code between the markers. */
 class DocumentedExamplesTest {
+
+    private static final Path SHOP_ONTOLOGY = Path.of("..", "examples", "shop", "shop.ttl");
 
     @TempDir
     private Path folder;
@@ -67,17 +67,17 @@ class DocumentedExamplesTest {
         // [quick start]
         try (RegistryClient registry = RegistryClient.connect(address)) {
             registry.register(
-                    "books",
+                    "cards",
                     "10.0.0.5:8080",
-                    "http://example.org/obras#Livro",
-                    "<http://example.org/obras#Livro> <http://example.org/obras#temUmGenero>"
-                            + " <http://example.org/obras#Terror>");
+                    "https://shop.example/ns#CardPayment",
+                    "<https://shop.example/ns#CardPayment> <https://shop.example/ns#accepts>"
+                            + " <https://shop.example/ns#EUR>");
 
-            for (Instance instance : registry.discover("books").instances()) {
-                System.out.println("books at " + instance.address());
+            for (Instance instance : registry.discover("cards").instances()) {
+                System.out.println("cards at " + instance.address());
             }
-            TagPeers peers = registry.tagDiscover("http://example.org/obras#Livro");
-            System.out.println("the book is at " + peers.instances());
+            TagPeers peers = registry.tagDiscover("https://shop.example/ns#CardPayment");
+            System.out.println("card payments at " + peers.instances());
         }
         // [end]
         assertThat(node.rpcStats().calls()).isEqualTo(4);
@@ -104,22 +104,22 @@ class DocumentedExamplesTest {
     void registering() {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
             // [registering]
-            Instance instance = Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.5:8080"))
+            Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.5:8080"))
                     .withLocality(new Locality(Optional.of("node7"), Optional.of("zone-a"), Optional.of("north")))
                     .withNamedPorts(Map.of("admin", 9090))
                     .withMetadata(Map.of("version", "1.4"))
                     .withWeight(50);
-            List<Tag> tags = List.of(Tag.parse("http://example.org/obras#Livro"));
+            List<Tag> tags = List.of(Tag.parse("https://shop.example/ns#CardPayment"));
 
             Registration registration = registry.register(instance, tags, new RegistrationListener() {
                 @Override
                 public void onSuperseded(Registration ended) {
-                    System.out.println("another process runs as " + ended.id());
+                    System.out.println("another process registered " + ended.id());
                 }
             });
 
-            registration.updateTags("http://example.org/obras#Livro", "http://example.org/obras#Filme");
-            registration.update(registration.instance().withStatus(InstanceStatus.DRAINING)); // nothing new, please
+            registration.updateTags("https://shop.example/ns#CardPayment", "https://shop.example/ns#WalletPayment");
+            registration.update(registration.instance().withStatus(InstanceStatus.DRAINING));
             registration.deregister();
             // [end]
             assertThat(registration.state()).isEqualTo(RegistrationState.CLOSED);
@@ -129,7 +129,7 @@ class DocumentedExamplesTest {
     @Test
     void registeringBeforeTheRegistryIsThere() throws Exception {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
-            Instance instance = SimulatedClient.instance("books", 8080);
+            Instance instance = SimulatedClient.instance("cards", 8080);
             // [later]
             Registration registration = registry.keepRegistered(instance, List.of(), RegistrationListener.NONE);
             registration.registered().thenAccept(grant -> System.out.println("registered: " + grant));
@@ -143,17 +143,17 @@ class DocumentedExamplesTest {
     void nearest() {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
             registry.register(
-                    SimulatedClient.instance("books", 1)
+                    SimulatedClient.instance("cards", 1)
                             .withLocality(new Locality(Optional.empty(), Optional.of("zone-b"), Optional.empty())),
                     List.of());
             registry.register(
-                    SimulatedClient.instance("books", 2)
+                    SimulatedClient.instance("cards", 2)
                             .withLocality(new Locality(Optional.empty(), Optional.of("zone-a"), Optional.empty())),
                     List.of());
             // [near]
             Locality here = new Locality(Optional.empty(), Optional.of("zone-a"), Optional.empty());
             List<Instance> nearestFirst =
-                    registry.near(here).order(registry.discover("books").instances());
+                    registry.near(here).order(registry.discover("cards").instances());
             // [end]
             assertThat(nearestFirst).extracting(Instance::port).containsExactly(2, 1);
         }
@@ -162,9 +162,9 @@ class DocumentedExamplesTest {
     @Test
     void asynchronous() throws Exception {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
-            registry.register("books", "10.0.0.5:8080");
+            registry.register("cards", "10.0.0.5:8080");
             // [async]
-            CompletionStage<Integer> count = registry.discoverAsync("books")
+            CompletionStage<Integer> count = registry.discoverAsync("cards")
                     .thenApply(peers -> peers.instances().size())
                     .exceptionally(error -> 0);
             // [end]
@@ -178,11 +178,11 @@ class DocumentedExamplesTest {
             // [errors]
             List<Instance> instances;
             try {
-                instances = registry.discover("films").instances();
+                instances = registry.discover("wallet").instances();
             } catch (NoPeersAvailable e) {
-                instances = List.of(); // nobody offers it now
+                instances = List.of(); // no live instance
             } catch (RegistryException e) {
-                throw new IllegalStateException("the registry can't be asked", e);
+                throw new IllegalStateException("registry lookup failed", e);
             }
             // [end]
             assertThat(instances).isEmpty();
@@ -194,29 +194,26 @@ class DocumentedExamplesTest {
 
     @Test
     void byMeaning() throws IOException {
-        Path file = folder.resolve("obras.ttl");
-        try (InputStream in = Ontology.class.getResourceAsStream("/io/tagbahn/casestudy/obras.ttl")) {
-            Files.write(file, Objects.requireNonNull(in).readAllBytes());
-        }
+        Path file = SHOP_ONTOLOGY;
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
             registry.register(
-                    "films",
-                    "172.17.0.12:8080",
-                    "<http://example.org/obras#Filme> <http://example.org/obras#temUmGenero>"
-                            + " <http://example.org/obras#Terror>");
+                    "wallet",
+                    "10.0.0.6:8080",
+                    "<https://shop.example/ns#WalletPayment> <https://shop.example/ns#accepts>"
+                            + " <https://shop.example/ns#EUR>");
             // [meaning]
-            Ontology obras = new OntologyParser()
-                    .parse(new Iri("http://example.org/obras"), RdfFormat.TURTLE, Files.readAllBytes(file));
-            SemanticIndex index = SemanticIndex.over(registry, obras); // over(registry): with the registry's own
+            Ontology shop = new OntologyParser()
+                    .parse(new Iri("https://shop.example/ns"), RdfFormat.TURTLE, Files.readAllBytes(file));
+            SemanticIndex index = SemanticIndex.over(registry, shop); // over(registry) uses the registry's ontologies
 
-            SemanticAnswer answer = index.discover("<http://example.org/obras#Obra>"
-                    + " <http://example.org/obras#temUmGenero> <http://example.org/obras#Terror>");
+            SemanticAnswer answer = index.discover("<https://shop.example/ns#Payment>"
+                    + " <https://shop.example/ns#accepts> <https://shop.example/ns#EUR>");
             for (SemanticMatch match : answer.matches()) {
                 System.out.println(match.degree() + " " + match.tag() + " because of " + match.explanation() + " at "
                         + match.instances());
             }
 
-            MatchQuery anyDegree = MatchQuery.of(TagPattern.parse("http://example.org/obras#Obra"))
+            MatchQuery anyDegree = MatchQuery.of(TagPattern.parse("https://shop.example/ns#Payment"))
                     .inMode(MatchMode.ANY)
                     .withSubjects()
                     .limitedTo(100);
@@ -229,40 +226,37 @@ class DocumentedExamplesTest {
 
     @Test
     void byMeaningInTheRegistry() throws IOException {
-        Path file = folder.resolve("obras.ttl");
-        try (InputStream in = Ontology.class.getResourceAsStream("/io/tagbahn/casestudy/obras.ttl")) {
-            Files.write(file, Objects.requireNonNull(in).readAllBytes());
-        }
+        Path file = SHOP_ONTOLOGY;
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
             registry.register(
-                    "films",
-                    "172.17.0.12:8080",
-                    "<http://example.org/obras#Filme> <http://example.org/obras#temUmGenero>"
-                            + " <http://example.org/obras#Terror>");
+                    "wallet",
+                    "10.0.0.6:8080",
+                    "<https://shop.example/ns#WalletPayment> <https://shop.example/ns#accepts>"
+                            + " <https://shop.example/ns#EUR>");
             // [registry]
-            OntologyFile document = OntologyFile.read(new Iri("http://example.org/obras"), file);
+            OntologyFile document = OntologyFile.read(new Iri("https://shop.example/ns"), file);
             registry.ontologies().put(document);
 
-            SemanticAnswer works = registry.semanticDiscover("<http://example.org/obras#Obra>"
-                    + " <http://example.org/obras#temUmGenero> <http://example.org/obras#Terror>");
+            SemanticAnswer inEuros = registry.semanticDiscover("<https://shop.example/ns#Payment>"
+                    + " <https://shop.example/ns#accepts> <https://shop.example/ns#EUR>");
             // [end]
-            assertThat(works.matches()).hasSize(1);
+            assertThat(inEuros.matches()).hasSize(1);
             copyAndWatch(registry);
-            assertThat(SemanticIndex.over(registry).discover("http://example.org/obras#Filme"))
+            assertThat(SemanticIndex.over(registry).discover("https://shop.example/ns#WalletPayment"))
                     .isNotNull();
         }
     }
 
     private static void copyAndWatch(RegistryClient registry) {
         // [copy]
-        SemanticCopy works = SemanticCopy.of(registry);
-        SemanticAnswer first = works.discover("http://example.org/obras#Filme"); // asks for the hosts
-        SemanticAnswer again = works.discover("http://example.org/obras#Filme"); // asks nobody
+        SemanticCopy copy = SemanticCopy.of(registry);
+        SemanticAnswer first = copy.discover("https://shop.example/ns#WalletPayment"); // calls the registry
+        SemanticAnswer again = copy.discover("https://shop.example/ns#WalletPayment"); // served from memory
         // [end]
         assertThat(again).isEqualTo(first);
-        works.close();
+        copy.close();
         // [watch]
-        Watch watch = registry.watch(List.of("books"), peers -> System.out.println(peers.instances()));
+        Watch watch = registry.watch(List.of("cards"), peers -> System.out.println(peers.instances()));
         // [end]
         watch.close();
     }
@@ -270,9 +264,9 @@ class DocumentedExamplesTest {
     @Test
     void operatorsCalls() {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
-            registry.register("books", "10.0.0.5:8080");
+            registry.register("cards", "10.0.0.5:8080");
             // [operator]
-            Instance instance = registry.discover("books").instances().get(0);
+            Instance instance = registry.discover("cards").instances().get(0);
             registry.setStatus(instance.id(), InstanceStatus.OUT_OF_SERVICE, Optional.of("disk is full"));
             registry.deregister(new LeaseRef(instance.id(), 0));
             List<String> entries = registry.allNames().names();
@@ -284,9 +278,9 @@ class DocumentedExamplesTest {
     @Test
     void freshness() {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
-            registry.register("books", "10.0.0.5:8080");
+            registry.register("cards", "10.0.0.5:8080");
             // [freshness]
-            ServicePeers found = registry.discover("books");
+            ServicePeers found = registry.discover("cards");
             if (found.freshness().stale()) {
                 System.out.println("as of " + found.freshness().age().toSeconds() + " s ago");
             }
@@ -299,9 +293,9 @@ class DocumentedExamplesTest {
     void memory() {
         String address = TestNodes.address(node);
         // [memory]
-        KeptConfig remembering = KeptConfig.defaults().withRefreshEvery(Duration.ofSeconds(3));
+        KeptConfig cache = KeptConfig.defaults().withRefreshEvery(Duration.ofSeconds(3));
         RegistryClient registry = RegistryClient.connect(
-                RegistryClientConfig.defaults().withRegistries(address).withKept(remembering));
+                RegistryClientConfig.defaults().withRegistries(address).withKept(cache));
         // [end]
         registry.close();
     }

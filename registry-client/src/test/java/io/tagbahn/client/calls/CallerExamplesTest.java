@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/calls.md. */
+/** Runs the {@link Caller} examples of docs/client.md. */
 final class CallerExamplesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ final class CallerExamplesTest {
     private Node node;
     private RegistryClient registry;
 
-    /** Whatever a service is called by. */
+    /** Stands in for an HTTP client. */
     private static final class Http {
         String get(HostPort address, String path, Duration timeout) {
             assertThat(timeout).isPositive();
@@ -47,7 +47,7 @@ final class CallerExamplesTest {
         }
     }
 
-    private static final class NoSuchBook extends RuntimeException {
+    private static final class CardDeclined extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -59,7 +59,7 @@ final class CallerExamplesTest {
                 "node.data-dir", folder.resolve("node").toString())));
         registry = RegistryClient.connect(RegistryClientConfig.defaults()
                 .withRegistries("127.0.0.1:" + node.address().getPort()));
-        registry.register("books", "10.0.0.5:8080", "http://example.org/obras#Livro");
+        registry.register("cards", "10.0.0.5:8080", "https://shop.example/ns#CardPayment");
     }
 
     @AfterEach
@@ -70,26 +70,26 @@ final class CallerExamplesTest {
 
     @Test
     void callsByNameWithBlockingAndWithout() throws InterruptedException, ExecutionException, TimeoutException {
-        try (Caller books = Caller.of(
-                registry, CallTarget.named("books"), CallerConfig.defaults().withTimeout(PATIENCE))) {
-            String page =
-                    books.call(Idempotency.IDEMPOTENT, host -> http.get(host.address(), "/page/7", host.remaining()));
-            assertThat(page).isEqualTo("10.0.0.5:8080/page/7");
+        try (Caller cards = Caller.of(
+                registry, CallTarget.named("cards"), CallerConfig.defaults().withTimeout(PATIENCE))) {
+            String methods =
+                    cards.call(Idempotency.IDEMPOTENT, host -> http.get(host.address(), "/methods", host.remaining()));
+            assertThat(methods).isEqualTo("10.0.0.5:8080/methods");
 
-            CompletionStage<String> answer = books.callAsync(
-                    Idempotency.IDEMPOTENT, host -> http.getAsync(host.address(), "/page/7", host.remaining()));
+            CompletionStage<String> answer = cards.callAsync(
+                    Idempotency.IDEMPOTENT, host -> http.getAsync(host.address(), "/methods", host.remaining()));
             assertThat(answer.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isEqualTo(page);
+                    .isEqualTo(methods);
 
             Duration left = Duration.ofSeconds(5);
-            assertThat(books.<String>call(
+            assertThat(cards.<String>call(
                             left,
                             Idempotency.IDEMPOTENT,
-                            host -> http.get(host.address(), "/page/7", host.remaining())))
-                    .isEqualTo(page);
+                            host -> http.get(host.address(), "/methods", host.remaining())))
+                    .isEqualTo(methods);
 
-            CallCounters counters = books.counters();
-            List<HostView> hosts = books.hosts();
+            CallCounters counters = cards.counters();
+            List<HostView> hosts = cards.hosts();
             assertThat(counters.answered()).isEqualTo(3);
             assertThat(hosts)
                     .singleElement()
@@ -101,7 +101,7 @@ final class CallerExamplesTest {
     void nearHostsComeFirst() {
         try (Caller near = Caller.of(
                 registry,
-                CallTarget.tagged("http://example.org/obras#Livro"),
+                CallTarget.tagged("https://shop.example/ns#CardPayment"),
                 CallerConfig.defaults().withTimeout(PATIENCE).near(Here.fromEnvironment()))) {
             assertThat(near.<String>call(
                             Idempotency.IDEMPOTENT, host -> host.address().toString()))
@@ -111,16 +111,16 @@ final class CallerExamplesTest {
 
     @Test
     void failuresOfTheServiceAreItsAnswers() {
-        try (Caller books = Caller.of(
+        try (Caller cards = Caller.of(
                 registry,
-                CallTarget.named("books"),
+                CallTarget.named("cards"),
                 CallerConfig.defaults().withTimeout(PATIENCE),
-                error -> error instanceof NoSuchBook ? FailureKind.ANSWERED : FailureKind.of(error),
+                error -> error instanceof CardDeclined ? FailureKind.ANSWERED : FailureKind.of(error),
                 CallListener.NONE)) {
-            assertThatThrownBy(() -> books.call(Idempotency.IDEMPOTENT, host -> {
-                        throw new NoSuchBook();
+            assertThatThrownBy(() -> cards.call(Idempotency.IDEMPOTENT, host -> {
+                        throw new CardDeclined();
                     }))
-                    .isInstanceOf(NoSuchBook.class);
+                    .isInstanceOf(CardDeclined.class);
         }
     }
 }
