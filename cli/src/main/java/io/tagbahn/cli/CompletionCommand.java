@@ -17,16 +17,16 @@ import picocli.CommandLine.Command;
 final class CompletionCommand implements Callable<Integer> {
 
     private final Environment environment;
-    private final Supplier<CommandLine> grammar;
+    private final Supplier<CommandLine> parser;
 
-    CompletionCommand(Environment environment, Supplier<CommandLine> grammar) {
+    CompletionCommand(Environment environment, Supplier<CommandLine> parser) {
         this.environment = environment;
-        this.grammar = grammar;
+        this.parser = parser;
     }
 
     @Override
     public Integer call() {
-        environment.out().line(AutoComplete.bash("tagbahn", grammar.get()));
+        environment.out().line(AutoComplete.bash("tagbahn", parser.get()));
         return ExitCode.DONE;
     }
 }

@@ -23,12 +23,12 @@ final class Logging {
     private Logging() {}
 
     /** The format of a log line. */
-    enum Form {
+    enum Format {
         TEXT,
         JSON;
 
         /** @throws UsageError if the text names no format */
-        static Form of(String text) {
+        static Format of(String text) {
             return switch (text) {
                 case "text" -> TEXT;
                 case "json" -> JSON;
@@ -37,11 +37,11 @@ final class Logging {
         }
     }
 
-    static void configure(PrintStream err, Level level, Form form) {
+    static void configure(PrintStream err, Level level, Format form) {
         for (Handler handler : ROOT.getHandlers()) {
             ROOT.removeHandler(handler);
         }
-        Handler handler = new LineHandler(err, form == Form.JSON ? new JsonFormatter() : new LineFormatter());
+        Handler handler = new LineHandler(err, form == Format.JSON ? new JsonFormatter() : new LineFormatter());
         handler.setLevel(Level.ALL);
         ROOT.addHandler(handler);
         ROOT.setLevel(level);

@@ -26,13 +26,13 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.setProperty("java.util.logging.manager", LastingLogs.class.getName());
+        System.setProperty("java.util.logging.manager", ShutdownSafeLogManager.class.getName());
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Output out = new Output(new FileOutputStream(FileDescriptor.out));
         StopSignal stop = new StopSignal();
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
-        Thread stopper = new Thread(() -> stopInOrder(stop, ended, exitCode), "tagbahn-stop");
+        Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
         exitCode.set(
                 new Tagbahn(new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop)).run(args));
@@ -42,7 +42,7 @@ public final class Main {
     }
 
     /** Keeps logging alive during shutdown. The JDK's manager closes all handlers in its own shutdown hook. */
-    public static final class LastingLogs extends LogManager {
+    public static final class ShutdownSafeLogManager extends LogManager {
 
         @Override
         public void reset() {
@@ -51,8 +51,8 @@ public final class Main {
     }
 
     /** The shutdown hook. Runs after a signal, and also after a normal exit. */
-    private static void stopInOrder(StopSignal stop, CountDownLatch ended, AtomicInteger exitCode) {
-        if (ended.getCount() == 0 || !stop.isHeeded()) {
+    private static void stopGracefully(StopSignal stop, CountDownLatch ended, AtomicInteger exitCode) {
+        if (ended.getCount() == 0 || !stop.isGraceful()) {
             return;
         }
         stop.raise();

@@ -96,13 +96,13 @@ final class Tagbahn {
 
     /** Builds the parser for all commands. */
     CommandLine commandLine() {
-        return assembled(commands().values());
+        return build(commands().values());
     }
 
     /** Builds the parser for only the named command if possible, which shortens startup. */
     private CommandLine commandLineFor(String... args) {
         Supplier<Object> first = args.length == 0 ? null : commands().get(args[0]);
-        return first == null ? commandLine() : assembled(List.of(first));
+        return first == null ? commandLine() : build(List.of(first));
     }
 
     private Map<String, Supplier<Object>> commands() {
@@ -120,26 +120,26 @@ final class Tagbahn {
                 () -> new CommandLine(new OntologyCommand())
                         .addSubcommand(new OntologyCommand.Put(environment))
                         .addSubcommand(new OntologyCommand.Get(environment))
-                        .addSubcommand(new OntologyCommand.Listed(environment))
+                        .addSubcommand(new OntologyCommand.ListOntologies(environment))
                         .addSubcommand(new OntologyCommand.Remove(environment)));
         commands.put(
                 "token",
                 () -> new CommandLine(new TokenCommand())
                         .addSubcommand(new TokenCommand.Bootstrap(environment))
                         .addSubcommand(new TokenCommand.Create(environment))
-                        .addSubcommand(new TokenCommand.Listed(environment))
+                        .addSubcommand(new TokenCommand.ListTokens(environment))
                         .addSubcommand(new TokenCommand.Revoke(environment)));
         commands.put("watch", () -> new WatchCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));
         commands.put("members", () -> new MembersCommand(environment));
         commands.put("owners", () -> new OwnersCommand(environment));
-        commands.put("bench", () -> new BenchCommand(environment).grammar());
+        commands.put("bench", () -> new BenchCommand(environment).commandLine());
         commands.put("completion", () -> new CompletionCommand(environment, this::commandLine));
         return commands;
     }
 
-    private CommandLine assembled(Collection<Supplier<Object>> subcommands) {
+    private CommandLine build(Collection<Supplier<Object>> subcommands) {
         CommandLine command = new CommandLine(new Root());
         subcommands.forEach(each -> command.addSubcommand(each.get()));
         addCommonOptions(command);
@@ -155,11 +155,11 @@ final class Tagbahn {
         command.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
         command.setOut(new PrintWriter(environment.out().writer()));
         command.setErr(new PrintWriter(environment.err(), true, StandardCharsets.UTF_8));
-        command.setParameterExceptionHandler(this::misused);
+        command.setParameterExceptionHandler(this::reportUsageError);
         command.setExecutionStrategy(parsed -> {
             try {
                 String form = environment.variable("TAGBAHN_LOG_FORMAT").orElse("text");
-                Logging.configure(environment.err(), level(parsed), Logging.Form.of(form));
+                Logging.configure(environment.err(), level(parsed), Logging.Format.of(form));
             } catch (UsageError e) {
                 return report(e, false);
             }
@@ -174,25 +174,25 @@ final class Tagbahn {
         command.getSubcommands().values().forEach(Tagbahn::addCommonOptions);
     }
 
-    private int misused(ParameterException error, String... args) {
+    private int reportUsageError(ParameterException error, String... args) {
         String message = oneLine(String.valueOf(error.getMessage()));
         if (error instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getSuggestions().isEmpty()) {
             message += " (did you mean " + String.join(", ", unmatched.getSuggestions()) + "?)";
         }
-        environment.say(message);
+        environment.printStatus(message);
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
         environment.err().println("Run '" + command + " --help' for usage.");
         return ExitCode.USAGE;
     }
 
     private int report(Exception error, boolean verbose) {
-        if (error instanceof OutputFailure failure && failure.readerGone()) {
+        if (error instanceof OutputFailure failure && failure.brokenPipe()) {
             outputFailed = true;
             return ExitCode.DONE;
         }
         Failure failure = Failure.of(error);
-        environment.say(oneLine(failure.message()));
+        environment.printStatus(oneLine(failure.message()));
         outputFailed |= error instanceof OutputFailure;
         failure.hint().ifPresent(hint -> environment.err().println("  " + hint));
         if (verbose) {

@@ -42,8 +42,8 @@ class LoggingTest {
 
     @Test
     void formIsTextOrJson() {
-        assertThat(Logging.Form.of("json")).isEqualTo(Logging.Form.JSON);
-        assertThatThrownBy(() -> Logging.Form.of("xml"))
+        assertThat(Logging.Format.of("json")).isEqualTo(Logging.Format.JSON);
+        assertThatThrownBy(() -> Logging.Format.of("xml"))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("must be one of text, json");
     }

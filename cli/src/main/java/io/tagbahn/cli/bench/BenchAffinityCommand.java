@@ -8,7 +8,7 @@ import io.tagbahn.bench.calls.AffinityPlan;
 import io.tagbahn.bench.calls.AffinityReport;
 import io.tagbahn.bench.calls.AffinityRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -68,7 +68,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     BenchAffinityCommand(Environment environment) {
         this.environment = environment;
@@ -77,10 +77,10 @@ final class BenchAffinityCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         for (double rate : rates) {
-            within("--rate", rate, 1, 1_000);
+            requireBetween("--rate", rate, 1, 1_000);
         }
-        within("--overload-rate", overloadRate, 1, 1_000);
-        within("--delay", (double) delay.toMillis(), 0, 1_000);
+        requireBetween("--overload-rate", overloadRate, 1, 1_000);
+        requireBetween("--delay", (double) delay.toMillis(), 0, 1_000);
         AffinityPlan plan = new AffinityPlan(
                 rates,
                 overloadRate,
@@ -88,8 +88,8 @@ final class BenchAffinityCommand implements Callable<Integer> {
                 Duration.ofMillis(5),
                 delay,
                 Duration.ofSeconds(1));
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         List<AffinityRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);
@@ -97,11 +97,11 @@ final class BenchAffinityCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("affinity", document(rows), new AffinityReport(rows), environment);
+        resultFiles.deliver("affinity", document(rows), new AffinityReport(rows), environment);
         return ExitCode.DONE;
     }
 
-    private static void within(String option, double value, double min, double max) {
+    private static void requireBetween(String option, double value, double min, double max) {
         if (!(value >= min && value <= max)) {
             throw new UsageError(option + " must be between " + min + " and " + max + ", got " + value);
         }

@@ -8,7 +8,7 @@ import io.tagbahn.bench.calls.ChainPlan;
 import io.tagbahn.bench.calls.ChainReport;
 import io.tagbahn.bench.calls.ChainRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -65,7 +65,7 @@ final class BenchChainCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     BenchChainCommand(Environment environment) {
         this.environment = environment;
@@ -76,12 +76,12 @@ final class BenchChainCommand implements Callable<Integer> {
         if (!(rate >= 1 && rate <= 500)) {
             throw new UsageError("--rate must be between 1 and 500, got " + rate);
         }
-        Duration usual = Duration.ofSeconds(quick ? 8 : 30);
-        Duration beside = around == null ? Duration.ofSeconds(quick ? 4 : 10) : around;
-        ChainPlan plan =
-                new ChainPlan(rate, beside, slow == null ? usual : slow, beside, slowness, Duration.ofSeconds(1));
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        Duration defaultSlow = Duration.ofSeconds(quick ? 8 : 30);
+        Duration baseline = around == null ? Duration.ofSeconds(quick ? 4 : 10) : around;
+        ChainPlan plan = new ChainPlan(
+                rate, baseline, slow == null ? defaultSlow : slow, baseline, slowness, Duration.ofSeconds(1));
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         List<ChainRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);
@@ -89,7 +89,7 @@ final class BenchChainCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("chain", document(rows), new ChainReport(rows), environment);
+        resultFiles.deliver("chain", document(rows), new ChainReport(rows), environment);
         return ExitCode.DONE;
     }
 

@@ -6,8 +6,8 @@ import com.google.gson.JsonObject;
 import io.tagbahn.bench.chaos.Chaos;
 import io.tagbahn.bench.chaos.Finding;
 import io.tagbahn.bench.chaos.NodeStarter;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.command.NodeProcess;
-import io.tagbahn.cli.command.NodeSettings;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -115,36 +115,36 @@ final class BenchChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
-        Optional<NodeStarter> earlier = earlier();
-        Path kept = out;
-        Path folder = kept == null ? NodeSettings.fresh() : kept;
+        Optional<NodeStarter> previous = previousBuild();
+        Path outDir = out;
+        Path folder = outDir == null ? NodeConfigLoader.fresh() : outDir;
         Chaos.Plan plan =
                 new Chaos.Plan(scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage));
         try {
-            List<Finding> findings = run(plan, earlier);
+            List<Finding> findings = run(plan, previous);
             if (environment.stop().isRaised()) {
-                environment.say("interrupted before completion");
+                environment.printStatus("interrupted before completion");
                 return ExitCode.UNAVAILABLE;
             }
             JsonObject document = document(findings);
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 environment.out().json(document);
             }
-            if (kept != null) {
-                write(kept.resolve("chaos.json"), document.toString() + "\n");
+            if (outDir != null) {
+                write(outDir.resolve("chaos.json"), document.toString() + "\n");
             }
             boolean failed = findings.stream().anyMatch(finding -> finding.outcome() == Finding.Outcome.FAILED);
             return failed ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
         } finally {
-            if (kept == null) {
+            if (outDir == null) {
                 Folders.remove(folder);
             }
         }
     }
 
     /** Runs on a separate thread, so that a signal can interrupt the run and stop the processes it started. */
-    private List<Finding> run(Chaos.Plan plan, Optional<NodeStarter> earlier) {
-        environment.stop().heed();
+    private List<Finding> run(Chaos.Plan plan, Optional<NodeStarter> previous) {
+        environment.stop().enableGracefulStop();
         CompletableFuture<List<Finding>> run = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
@@ -152,9 +152,9 @@ final class BenchChaosCommand implements Callable<Integer> {
                         run.complete(Chaos.run(
                                 plan,
                                 order -> NodeProcess.start(order, environment).started(),
-                                earlier,
-                                environment::say,
-                                this::tell));
+                                previous,
+                                environment::printStatus,
+                                this::print));
                     } catch (RuntimeException e) {
                         run.completeExceptionally(e);
                     }
@@ -173,7 +173,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         }
     }
 
-    private Optional<NodeStarter> earlier() {
+    private Optional<NodeStarter> previousBuild() {
         Path distribution = from;
         if (distribution == null) {
             if (scenarios.contains(UPGRADE)) {
@@ -208,8 +208,8 @@ final class BenchChaosCommand implements Callable<Integer> {
         return value == null ? OptionalInt.empty() : OptionalInt.of(value);
     }
 
-    private void tell(Finding finding) {
-        if (json.isWanted()) {
+    private void print(Finding finding) {
+        if (json.isEnabled()) {
             return;
         }
         String figures = finding.figures().entrySet().stream()

@@ -18,7 +18,7 @@ public final class BenchCommand {
         this.environment = environment;
     }
 
-    public CommandLine grammar() {
+    public CommandLine commandLine() {
         return new CommandLine(this)
                 .addSubcommand(new BenchThesisCommand(environment))
                 .addSubcommand(new BenchLoadCommand(environment))

@@ -9,7 +9,7 @@ import io.tagbahn.bench.load.LoadReport;
 import io.tagbahn.bench.load.LoadRow;
 import io.tagbahn.bench.load.Mix;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -146,7 +146,7 @@ final class BenchLoadCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     BenchLoadCommand(Environment environment) {
         this.environment = environment;
@@ -155,8 +155,8 @@ final class BenchLoadCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LoadPlan plan = plan();
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         List<LoadRow> rows;
         try {
             rows = LoadBench.run(
@@ -165,23 +165,23 @@ final class BenchLoadCommand implements Callable<Integer> {
                     InstantSource.system().millis(),
                     now -> {
                         environment.stop().check();
-                        environment.say(now);
+                        environment.printStatus(now);
                     });
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("load", document(rows), new LoadReport(rows), environment);
+        resultFiles.deliver("load", document(rows), new LoadReport(rows), environment);
         return ExitCode.DONE;
     }
 
     private LoadPlan plan() {
-        within("--nodes", nodes, 1, 100);
-        within("--replicas", replicas, 1, 64);
-        within("--tags", tags, 1, COUNT_MAX);
-        within("--tags-per-call", tagsPerCall, 1, Math.min(tags, 10_000));
-        within("--processes", processes, 1, 64);
-        within("--connections", connections, processes, 10_000);
-        within("--in-flight", inFlight, 1, 8_192);
+        requireBetween("--nodes", nodes, 1, 100);
+        requireBetween("--replicas", replicas, 1, 64);
+        requireBetween("--tags", tags, 1, COUNT_MAX);
+        requireBetween("--tags-per-call", tagsPerCall, 1, Math.min(tags, 10_000));
+        requireBetween("--processes", processes, 1, 64);
+        requireBetween("--connections", connections, processes, 10_000);
+        requireBetween("--in-flight", inFlight, 1, 8_192);
         if (!(zipf >= 0 && zipf <= 10)) {
             throw new UsageError("--zipf must be between 0 and 10, got " + zipf);
         }
@@ -219,7 +219,7 @@ final class BenchLoadCommand implements Callable<Integer> {
         }
     }
 
-    private static void within(String option, int value, int min, int max) {
+    private static void requireBetween(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw new UsageError(option + " must be between " + min + " and " + max + ", got " + value);
         }

@@ -9,7 +9,7 @@ import io.tagbahn.bench.overload.OverloadReport;
 import io.tagbahn.bench.overload.OverloadResults;
 import io.tagbahn.bench.overload.OverloadRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -99,7 +99,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     @Option(
             names = "--rounds",
@@ -114,35 +114,35 @@ final class BenchOverloadCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         OverloadPlan plan = plan();
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         OverloadResults results;
         try {
-            results = OverloadBench.run(plan, data, InstantSource.system().millis(), environment::say);
+            results = OverloadBench.run(plan, data, InstantSource.system().millis(), environment::printStatus);
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("overload", document(results), new OverloadReport(results), environment);
+        resultFiles.deliver("overload", document(results), new OverloadReport(results), environment);
         return ExitCode.DONE;
     }
 
     private OverloadPlan plan() {
-        OverloadPlan usual = quick ? OverloadPlan.quick() : OverloadPlan.full();
-        int count = nodes == null ? usual.nodes() : nodes;
+        OverloadPlan defaults = quick ? OverloadPlan.quick() : OverloadPlan.full();
+        int count = nodes == null ? defaults.nodes() : nodes;
         try {
             return new OverloadPlan(
                     count,
                     replicas == null ? count : replicas,
-                    hotReads == null ? usual.hotReadsPerSecond() : hotReads,
-                    skew == null ? usual.skew() : skew,
-                    times.isEmpty() ? usual.times() : times,
-                    peersPerTag == null ? usual.peersPerTag() : peersPerTag,
-                    leases == null ? usual.leases() : leases,
-                    deadline == null ? usual.deadline() : deadline,
-                    warmUp == null ? usual.warmUp() : warmUp,
-                    length == null ? usual.length() : length,
-                    usual.after(),
-                    rounds == null ? usual.rounds() : rounds);
+                    hotReads == null ? defaults.hotReadsPerSecond() : hotReads,
+                    skew == null ? defaults.skew() : skew,
+                    times.isEmpty() ? defaults.times() : times,
+                    peersPerTag == null ? defaults.peersPerTag() : peersPerTag,
+                    leases == null ? defaults.leases() : leases,
+                    deadline == null ? defaults.deadline() : deadline,
+                    warmUp == null ? defaults.warmUp() : warmUp,
+                    length == null ? defaults.length() : length,
+                    defaults.after(),
+                    rounds == null ? defaults.rounds() : rounds);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--" + e.getMessage());
         }

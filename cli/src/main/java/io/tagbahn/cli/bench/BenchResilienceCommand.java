@@ -9,7 +9,7 @@ import io.tagbahn.bench.calls.ResiliencePlan;
 import io.tagbahn.bench.calls.ResilienceReport;
 import io.tagbahn.bench.calls.ResilienceRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -65,7 +65,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     BenchResilienceCommand(Environment environment) {
         this.environment = environment;
@@ -79,13 +79,13 @@ final class BenchResilienceCommand implements Callable<Integer> {
         if (!(rate >= 1 && rate <= 1_000)) {
             throw new UsageError("--rate must be between 1 and 1000, got " + rate);
         }
-        Duration usual = quick ? Duration.ofSeconds(5) : Duration.ofMinutes(2);
-        Duration duration = length == null ? usual : length;
+        Duration defaultDuration = quick ? Duration.ofSeconds(5) : Duration.ofMinutes(2);
+        Duration duration = length == null ? defaultDuration : length;
         ResiliencePlan plan = quick
                 ? ResiliencePlan.quick(policies, backends, rate, duration)
                 : ResiliencePlan.full(policies, backends, rate, duration);
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         List<ResilienceRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);
@@ -93,7 +93,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("resilience", document(rows), new ResilienceReport(rows), environment);
+        resultFiles.deliver("resilience", document(rows), new ResilienceReport(rows), environment);
         return ExitCode.DONE;
     }
 

@@ -13,7 +13,7 @@ import io.tagbahn.bench.scale.ScalePlan;
 import io.tagbahn.bench.scale.ScaleReport;
 import io.tagbahn.bench.scale.ScaleResults;
 import io.tagbahn.bench.scale.Setup;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -93,13 +93,13 @@ final class BenchScaleCommand implements Callable<Integer> {
             names = "--heartbeats",
             paramLabel = "DURATION",
             description = "Run each of the seven heartbeat measurements for this long. Default: 60s.")
-    private @Nullable Duration beatLength;
+    private @Nullable Duration heartbeatDuration;
 
     @Option(names = "--quick", description = "Use fewer, shorter runs and finish in about two minutes.")
     private boolean quick;
 
     @Mixin
-    private ResultFiles figures = new ResultFiles();
+    private ResultFiles resultFiles = new ResultFiles();
 
     BenchScaleCommand(Environment environment) {
         this.environment = environment;
@@ -108,8 +108,8 @@ final class BenchScaleCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ScalePlan plan = plan();
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         ScaleResults results;
         try {
             results = ScaleBench.run(
@@ -121,21 +121,21 @@ final class BenchScaleCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("scale", document(results), new ScaleReport(plan, results), environment);
+        resultFiles.deliver("scale", document(results), new ScaleReport(plan, results), environment);
         return ExitCode.DONE;
     }
 
     private ScalePlan plan() {
-        ScalePlan usual = quick ? ScalePlan.quick() : ScalePlan.full();
+        ScalePlan defaults = quick ? ScalePlan.quick() : ScalePlan.full();
         try {
             return new ScalePlan(
-                    tags.isEmpty() ? usual.tags() : tags,
-                    instances.isEmpty() ? usual.instances() : instances,
-                    nodes.isEmpty() ? usual.nodes() : nodes,
-                    replicas.isEmpty() ? usual.replicas() : replicas,
-                    length == null ? usual.length() : length,
-                    warmUp == null ? usual.warmUp() : warmUp,
-                    beatLength == null ? usual.beatLength() : beatLength);
+                    tags.isEmpty() ? defaults.tags() : tags,
+                    instances.isEmpty() ? defaults.instances() : instances,
+                    nodes.isEmpty() ? defaults.nodes() : nodes,
+                    replicas.isEmpty() ? defaults.replicas() : replicas,
+                    length == null ? defaults.length() : length,
+                    warmUp == null ? defaults.warmUp() : warmUp,
+                    heartbeatDuration == null ? defaults.beatLength() : heartbeatDuration);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--" + e.getMessage());
         }

@@ -10,7 +10,7 @@ import io.tagbahn.bench.thesis.ThesisBench;
 import io.tagbahn.bench.thesis.ThesisPlan;
 import io.tagbahn.bench.thesis.ThesisReport;
 import io.tagbahn.bench.thesis.ThesisRow;
-import io.tagbahn.cli.command.NodeSettings;
+import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -102,8 +102,8 @@ final class BenchThesisCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ThesisPlan plan = plan();
-        environment.stop().heed();
-        Path data = NodeSettings.fresh();
+        environment.stop().enableGracefulStop();
+        Path data = NodeConfigLoader.fresh();
         List<ThesisRow> rows;
         try (ReusedProcesses clusters = new ReusedProcesses(data)) {
             ProgressLine progress = new ProgressLine(environment);

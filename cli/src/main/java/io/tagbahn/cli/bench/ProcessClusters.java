@@ -62,9 +62,9 @@ final class ProcessClusters implements ClusterStarter {
         }
     }
 
-    private static List<String> jvm(List<String> asked, Path folder, int count) {
+    private static List<String> jvm(List<String> extraArguments, Path folder, int count) {
         List<String> arguments = new ArrayList<>(List.of("-XX:MaxRAMPercentage=" + Math.max(2, 50 / count)));
-        asked.forEach(each -> arguments.add(each.replace(FOLDER, folder.toString())));
+        extraArguments.forEach(each -> arguments.add(each.replace(FOLDER, folder.toString())));
         return arguments;
     }
 
@@ -102,7 +102,7 @@ final class ProcessClusters implements ClusterStarter {
         void checkAlive() {
             for (NodeProcess process : processes) {
                 if (!process.isAlive()) {
-                    throw new NotReady(process.end(), Optional.empty());
+                    throw new NotReady(process.exitSummary(), Optional.empty());
                 }
             }
         }

@@ -11,7 +11,7 @@ final class ProgressLine {
     private static final int BAR_CHARS = 30;
 
     /** Below this fraction, the elapsed time is too short for an estimate. */
-    private static final double SHARE_TO_GUESS = 0.005;
+    private static final double ESTIMATE_SHARE_MIN = 0.005;
 
     private final Environment environment;
     private final long startNanos;
@@ -51,7 +51,7 @@ final class ProgressLine {
     }
 
     private String left(double share) {
-        if (share < SHARE_TO_GUESS) {
+        if (share < ESTIMATE_SHARE_MIN) {
             return "      ";
         }
         double spentNanos = environment.nanos().getAsLong() - startNanos;

@@ -52,7 +52,7 @@ final class ResultFiles {
             Folders.write(kept.resolve(name + ".html"), report.html(MachineInfo.inWords()));
             report.plots().forEach((plot, svg) -> Folders.write(kept.resolve(name + "-" + plot + ".svg"), svg));
         }
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             environment.out().json(document);
             return;
         }

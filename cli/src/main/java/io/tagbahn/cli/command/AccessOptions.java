@@ -92,14 +92,14 @@ public final class AccessOptions {
         if ((certificate == null) != (key == null)) {
             throw new UsageError("--tls-cert and --tls-key must be given together");
         }
-        Optional<Path> believed = Optional.ofNullable(authorities)
+        Optional<Path> trusted = Optional.ofNullable(authorities)
                 .or(() -> environment.variable(TLS_CA).map(text -> path(TLS_CA, text)));
         boolean wanted = tls
                 || certificate != null
-                || believed.isPresent()
+                || trusted.isPresent()
                 || environment.variable(TLS).filter("true"::equals).isPresent();
         return wanted
-                ? Optional.of(new TlsConfig(believed, Optional.ofNullable(certificate), Optional.ofNullable(key)))
+                ? Optional.of(new TlsConfig(trusted, Optional.ofNullable(certificate), Optional.ofNullable(key)))
                 : Optional.empty();
     }
 

@@ -64,16 +64,16 @@ final class CheckOptions {
 
     /** Adds the named ports and the health check to an instance. */
     Instance apply(Instance instance) {
-        Instance reached = ports.isEmpty() ? instance : instance.withNamedPorts(namedPorts());
+        Instance withPorts = ports.isEmpty() ? instance : instance.withNamedPorts(namedPorts());
         if (check == null) {
-            return reached;
+            return withPorts;
         }
         HealthCheck wanted = HealthCheck.of(HealthProbe.parse(check))
                 .withPortName(portName)
                 .every(interval)
                 .withTimes(up, down);
         HealthCheck timed = timeout == null ? wanted : wanted.withTimeout(timeout);
-        return reached.withCheck(tls ? timed.withTls() : timed);
+        return withPorts.withCheck(tls ? timed.withTls() : timed);
     }
 
     private Map<String, Integer> namedPorts() {

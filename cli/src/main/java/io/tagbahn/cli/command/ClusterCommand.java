@@ -61,8 +61,7 @@ public final class ClusterCommand implements Callable<Integer> {
      * A wrapper that makes a node ignore SIGINT. Ctrl-C reaches all processes of the terminal at once, and nodes that
      * leave together cannot hand over their data. This command stops them one at a time instead.
      */
-    private static final List<String> DEAF_TO_INTERRUPTS =
-            List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "tagbahn");
+    private static final List<String> IGNORE_SIGINT = List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "tagbahn");
 
     private final Environment environment;
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -102,17 +101,17 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
-        environment.stop().heed();
+        environment.stop().enableGracefulStop();
         Path named = directory;
-        Path data = named == null ? NodeSettings.fresh() : named;
-        boolean inOrder = false;
+        Path data = named == null ? NodeConfigLoader.fresh() : named;
+        boolean graceful = false;
         try {
             int exitCode = run(data);
-            inOrder = exitCode == ExitCode.DONE;
+            graceful = exitCode == ExitCode.DONE;
             return exitCode;
         } finally {
-            inOrder &= stopAll();
-            if (named == null && inOrder) {
+            graceful &= stopAll();
+            if (named == null && graceful) {
                 Folders.remove(data);
             }
         }
@@ -133,7 +132,7 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     private int run(Path data) {
-        Optional<KeyFolder> folder = Optional.ofNullable(keys).map(KeysCommand::openedOrMade);
+        Optional<KeyFolder> folder = Optional.ofNullable(keys).map(KeysCommand::openOrCreate);
         for (int i = 0; i < count; i++) {
             HostPort address = HostPort.parse("127.0.0.1:" + (basePort + PORT_STEP * i));
             List<String> options = new ArrayList<>(List.of(
@@ -148,13 +147,13 @@ public final class ClusterCommand implements Callable<Integer> {
                 options.addAll(List.of("--replicas", replicas));
             }
             String id = "node-" + (i + 1);
-            folder.ifPresent(
-                    held -> options.addAll(List.of("--keys", held.of(id).toString())));
+            folder.ifPresent(keyFolder ->
+                    options.addAll(List.of("--keys", keyFolder.of(id).toString())));
             NodeProcess node = NodeProcess.start(
                     new NodeOrder(
                             id,
                             data.resolve(id),
-                            DEAF_TO_INTERRUPTS,
+                            IGNORE_SIGINT,
                             List.of("-XX:MaxRAMPercentage=" + Math.max(2, 50 / count)),
                             options),
                     environment);
@@ -163,7 +162,7 @@ public final class ClusterCommand implements Callable<Integer> {
             environment.out().line("node " + id + " " + node.pid() + " " + address);
             environment.out().flush();
         }
-        if (!awaitAgreement()) {
+        if (!awaitCluster()) {
             return environment.stop().isRaised() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
         }
         environment
@@ -174,19 +173,19 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     /** Waits until every node sees all others. Returns false on a failure or an interrupt. */
-    private boolean awaitAgreement() {
+    private boolean awaitCluster() {
         long endNanos = environment.nanos().getAsLong() + READY_MAX.toNanos();
         List<HostPort> waiting = new ArrayList<>(addresses);
         while (!waiting.isEmpty()) {
             if (environment.stop().await(POLL)) {
                 return false;
             }
-            if (report()) {
-                environment.say("not all nodes have started");
+            if (reportExits()) {
+                environment.printStatus("not all nodes have started");
                 return false;
             }
             if (environment.nanos().getAsLong() - endNanos > 0) {
-                environment.say("the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s");
+                environment.printStatus("the nodes did not form a cluster within " + READY_MAX.toSeconds() + " s");
                 return false;
             }
             if (nodes.stream().allMatch(NodeProcess::isReady)) {
@@ -209,10 +208,10 @@ public final class ClusterCommand implements Callable<Integer> {
     }
 
     /** Reports nodes that have exited, and returns whether any have. */
-    private boolean report() {
+    private boolean reportExits() {
         for (NodeProcess node : nodes) {
             if (!node.isAlive() && !environment.stop().isRaised() && reported.add(node.id())) {
-                environment.say(node.end());
+                environment.printStatus(node.exitSummary());
             }
         }
         return !reported.isEmpty();
@@ -220,11 +219,11 @@ public final class ClusterCommand implements Callable<Integer> {
 
     private int watch() {
         while (!environment.stop().isRaised()) {
-            report();
+            reportExits();
             List<NodeProcess> alive =
                     nodes.stream().filter(NodeProcess::isAlive).toList();
             if (alive.isEmpty()) {
-                environment.say("all nodes have exited");
+                environment.printStatus("all nodes have exited");
                 return ExitCode.UNAVAILABLE;
             }
             environment
@@ -237,15 +236,15 @@ public final class ClusterCommand implements Callable<Integer> {
 
     /** Stops the nodes one at a time, so that each can hand over its data. Returns false if any had to be killed. */
     private boolean stopAll() {
-        boolean inOrder = true;
+        boolean graceful = true;
         for (int i = nodes.size() - 1; i >= 0; i--) {
             NodeProcess node = nodes.get(i);
             if (!node.stop(STOP_MAX)) {
-                environment.say(
+                environment.printStatus(
                         "node " + node.id() + " did not stop within " + STOP_MAX.toSeconds() + " s and was killed");
-                inOrder = false;
+                graceful = false;
             }
         }
-        return inOrder;
+        return graceful;
     }
 }

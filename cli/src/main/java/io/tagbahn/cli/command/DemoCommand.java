@@ -53,9 +53,9 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        environment.stop().heed();
+        environment.stop().enableGracefulStop();
         CaseStudy study = CaseStudy.load();
-        Path data = NodeSettings.fresh();
+        Path data = NodeConfigLoader.fresh();
         try (Node first = start(data, "node-1", "");
                 Node second = start(data, "node-2", first.advertised().toString());
                 Node third = start(data, "node-3", first.advertised().toString())) {
@@ -85,7 +85,7 @@ public final class DemoCommand implements Callable<Integer> {
                 // All nodes stop together, so there is no node to hand data over to.
                 "cluster.handover",
                 "1ms",
-                NodeSettings.DATA_DIRECTORY,
+                NodeConfigLoader.DATA_DIRECTORY,
                 data.resolve(id).toString())));
     }
 
@@ -112,10 +112,10 @@ public final class DemoCommand implements Callable<Integer> {
         study.entries().forEach((instance, tags) -> {
             client.register(instance, tags);
             for (Tag tag : tags) {
-                rows.add(List.of("  " + instance.address(), study.terms().shortened(tag.spelling())));
+                rows.add(List.of("  " + instance.address(), study.terms().abbreviate(tag.spelling())));
             }
         });
-        if (!json.isWanted()) {
+        if (!json.isEnabled()) {
             Table.print(environment.out(), rows);
         }
     }
@@ -125,7 +125,7 @@ public final class DemoCommand implements Callable<Integer> {
         narrate("", "Which services offer horror works? Query: " + study.question(), "");
         MatchQuery query = MatchQuery.of(study.pattern()).explained();
         DiscoveryReport found = SemanticReport.of(client, query, Optional.empty());
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             environment.out().json(found.json());
         } else {
             found.print(environment, terms);
@@ -137,7 +137,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         if (keep) {
             environment.out().flush();
-            environment.say("the nodes keep running until you press Ctrl-C; in another terminal, try:");
+            environment.printStatus("the nodes keep running until you press Ctrl-C; in another terminal, try:");
             for (String command : List.of(
                     "names",
                     "discover --name service-2",
@@ -151,7 +151,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private void narrate(String... lines) {
-        if (!json.isWanted()) {
+        if (!json.isEnabled()) {
             for (String line : lines) {
                 environment.out().line(line);
             }

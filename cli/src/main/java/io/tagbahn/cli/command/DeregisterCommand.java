@@ -52,7 +52,7 @@ public final class DeregisterCommand implements Callable<Integer> {
                     .isEmpty();
             client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
             if (!known) {
-                environment.say("not registered: " + id);
+                environment.printStatus("not registered: " + id);
                 environment
                         .err()
                         .println(
@@ -60,7 +60,7 @@ public final class DeregisterCommand implements Callable<Integer> {
                 return ExitCode.NOTHING_FOUND;
             }
         }
-        environment.say("deregistered " + id);
+        environment.printStatus("deregistered " + id);
         return ExitCode.DONE;
     }
 }

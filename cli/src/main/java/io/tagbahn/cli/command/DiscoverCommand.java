@@ -179,7 +179,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             }
             found = ordered(found, client, here);
         }
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             environment.out().json(found.json());
         } else {
             found.print(environment, terms);

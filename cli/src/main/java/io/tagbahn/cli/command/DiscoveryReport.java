@@ -46,9 +46,9 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     DiscoveryReport and(DiscoveryReport other) {
         List<Found> both = new ArrayList<>(matches);
         both.addAll(other.matches);
-        List<String> said = new ArrayList<>(diagnostics);
-        said.addAll(other.diagnostics);
-        return new DiscoveryReport(both, degraded || other.degraded, said);
+        List<String> warnings = new ArrayList<>(diagnostics);
+        warnings.addAll(other.diagnostics);
+        return new DiscoveryReport(both, degraded || other.degraded, warnings);
     }
 
     int exitCode() {
@@ -85,18 +85,18 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     /** Prints the matches to standard output and the warnings to standard error. */
     void print(Environment environment, TermExpander terms) {
         printMatches(environment, terms);
-        printOddities(environment, terms);
+        printWarnings(environment, terms);
         if (matches.isEmpty()) {
-            environment.say("nothing found");
+            environment.printStatus("nothing found");
         }
     }
 
     /** Prints the warnings to standard error. */
-    void printOddities(Environment environment, TermExpander terms) {
+    void printWarnings(Environment environment, TermExpander terms) {
         if (degraded) {
-            environment.say("some nodes did not respond; the result may be incomplete");
+            environment.printStatus("some nodes did not respond; the result may be incomplete");
         }
-        diagnostics.forEach(text -> environment.say(terms.shortened(text)));
+        diagnostics.forEach(text -> environment.printStatus(terms.abbreviate(text)));
     }
 
     /** Prints the matches only. */
@@ -113,13 +113,13 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
     private static void print(Found found, Output out, TermExpander terms) {
         Match match = found.match();
         String tag = match.tag();
-        out.line(terms.shortened(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">"));
+        out.line(terms.abbreviate(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">"));
         out.line("  " + match.degree()
                 + (match.distance() == 0
                         ? ""
                         : match.distance() == 1 ? ", 1 step" : ", " + match.distance() + " steps"));
         for (String step : match.explanation()) {
-            out.line("  because " + terms.shortened(axiom(step))
+            out.line("  because " + terms.abbreviate(axiom(step))
                     + (step.endsWith(Match.DERIVED) ? " (derived by the reasoner)" : ""));
         }
         List<List<String>> rows = new ArrayList<>();

@@ -118,7 +118,7 @@ public final class KeysCommand implements Callable<Integer> {
         String name = cluster == null ? NodeConfig.defaults().cluster().name() : cluster;
         NodeConfig.parse(Map.of("cluster.name", name));
         try {
-            handOut(KeyFolder.create(keys, name, nodes, new SecureRandom()));
+            printPaths(KeyFolder.create(keys, name, nodes, new SecureRandom()));
         } catch (FileAlreadyExistsException e) {
             throw new UsageError(keys + " already contains keys; run 'tagbahn keys rotate' to replace them");
         }
@@ -138,8 +138,8 @@ public final class KeysCommand implements Callable<Integer> {
             throw new UsageError("rotate replaces the keys of all nodes together; omit --node");
         }
         KeyFolder.Step done = keys.rotate();
-        handOut(keys);
-        environment.say(
+        printPaths(keys);
+        environment.printStatus(
                 switch (done) {
                     case ADDED ->
                         "step 1 of 3: nodes will trust the new keys and still use the old ones. "
@@ -152,7 +152,7 @@ public final class KeysCommand implements Callable<Integer> {
                 });
     }
 
-    private void handOut(KeyFolder keys) throws IOException {
+    private void printPaths(KeyFolder keys) throws IOException {
         for (Path each : keys.handedOut()) {
             environment.out().line(each.toString());
         }
@@ -167,7 +167,7 @@ public final class KeysCommand implements Callable<Integer> {
     }
 
     /** Opens a key directory, or creates one with keys shared by all nodes. */
-    static KeyFolder openedOrMade(Path keys) {
+    static KeyFolder openOrCreate(Path keys) {
         try {
             return Files.exists(keys)
                     ? open(keys)

@@ -40,7 +40,7 @@ public final class MembersCommand implements Callable<Integer> {
         try (RegistryClient client = registry.connect(environment)) {
             members = client.members();
         }
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             JsonArray document = new JsonArray();
             members.forEach(member -> document.add(JsonOutput.of(member)));
             environment.out().json(document);

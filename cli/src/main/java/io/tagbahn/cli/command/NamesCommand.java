@@ -58,7 +58,7 @@ public final class NamesCommand implements Callable<Integer> {
         try (RegistryClient client = registry.connect(environment)) {
             // Fetch before printing anything, so that an early failure leaves standard output empty.
             NamesPage first = page(client, left, Optional.empty());
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 Output.JsonStrings strings = environment.out().jsonStrings();
                 printed = print(client, first, left, strings::add);
                 strings.end();
@@ -85,7 +85,7 @@ public final class NamesCommand implements Callable<Integer> {
             page = page(client, limit - printed, page.nextCursor());
         }
         if (degraded) {
-            environment.say("some nodes did not respond; the list may be incomplete");
+            environment.printStatus("some nodes did not respond; the list may be incomplete");
         }
         return printed;
     }

@@ -37,7 +37,7 @@ public final class NodeCommand implements Callable<Integer> {
             status = client.status();
         }
         Output out = environment.out();
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             out.json(JsonOutput.of(status));
         } else {
             out.line("id         " + status.id());

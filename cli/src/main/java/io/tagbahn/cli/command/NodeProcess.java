@@ -166,7 +166,7 @@ public final class NodeProcess {
     }
 
     /** Describes how the process exited. */
-    public String end() {
+    public String exitSummary() {
         return "node " + id + " (pid " + process.pid() + ") exited with code " + process.exitValue() + "; see " + log;
     }
 

@@ -48,7 +48,7 @@ public final class OntologyCommand implements Callable<Integer> {
     }
 
     /** The options and the connection that all subcommands share. */
-    abstract static class Part implements Callable<Integer> {
+    abstract static class Subcommand implements Callable<Integer> {
 
         private final Environment environment;
 
@@ -58,7 +58,7 @@ public final class OntologyCommand implements Callable<Integer> {
         @Mixin
         private JsonOption json = new JsonOption();
 
-        Part(Environment environment) {
+        Subcommand(Environment environment) {
             this.environment = environment;
         }
 
@@ -77,7 +77,7 @@ public final class OntologyCommand implements Callable<Integer> {
         }
 
         boolean wantsJson() {
-            return json.isWanted();
+            return json.isEnabled();
         }
 
         static Iri iri(String text) {
@@ -95,7 +95,7 @@ public final class OntologyCommand implements Callable<Integer> {
             name = "put",
             description = "Upload an ontology to all nodes, replacing any with the same IRI.",
             footer = {"", "Example:", "  tagbahn ontology put shop.ttl --dry-run"})
-    public static final class Put extends Part {
+    public static final class Put extends Subcommand {
 
         @Parameters(paramLabel = "FILE", description = "Upload this file: .ttl .nt .rdf .owl .xml .jsonld .json.")
         private Path file = Path.of("");
@@ -117,8 +117,10 @@ public final class OntologyCommand implements Callable<Integer> {
         @Override
         int run(RegistryOntologies ontologies) {
             byte[] document = OntologyLoader.bytes(file);
-            Iri under = Optional.ofNullable(iri).map(Part::iri).orElseGet(() -> OntologyLoader.nameOf(file, document));
-            OntologyFile put = new OntologyFile(under, OntologyLoader.format(file), document);
+            Iri ontologyIri = Optional.ofNullable(iri)
+                    .map(Subcommand::iri)
+                    .orElseGet(() -> OntologyLoader.nameOf(file, document));
+            OntologyFile put = new OntologyFile(ontologyIri, OntologyLoader.format(file), document);
             OntologyReceipt receipt = dryRun ? ontologies.dryRun(put) : ontologies.put(put);
             if (wantsJson()) {
                 environment().out().json(json(receipt));
@@ -138,7 +140,7 @@ public final class OntologyCommand implements Callable<Integer> {
                         + " fewer");
                 effect.examples().forEach(example -> out.line("  " + example));
             });
-            receipt.warnings().forEach(environment()::say);
+            receipt.warnings().forEach(environment()::printStatus);
         }
     }
 
@@ -147,7 +149,7 @@ public final class OntologyCommand implements Callable<Integer> {
             name = "get",
             description = "Print an ontology as it was uploaded.",
             footer = {"", "Example:", "  tagbahn ontology get https://shop.example/ns"})
-    public static final class Get extends Part {
+    public static final class Get extends Subcommand {
 
         @Parameters(paramLabel = "IRI", description = "Print the ontology with this IRI.")
         private String iri = "";
@@ -191,9 +193,9 @@ public final class OntologyCommand implements Callable<Integer> {
             name = "list",
             description = "List the stored ontologies.",
             footer = {"", "Example:", "  tagbahn ontology list --json"})
-    public static final class Listed extends Part {
+    public static final class ListOntologies extends Subcommand {
 
-        public Listed(Environment environment) {
+        public ListOntologies(Environment environment) {
             super(environment);
         }
 
@@ -225,7 +227,7 @@ public final class OntologyCommand implements Callable<Integer> {
             name = "remove",
             description = "Remove an ontology from all nodes.",
             footer = {"", "Example:", "  tagbahn ontology remove https://shop.example/ns"})
-    public static final class Remove extends Part {
+    public static final class Remove extends Subcommand {
 
         @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI.")
         private String iri = "";

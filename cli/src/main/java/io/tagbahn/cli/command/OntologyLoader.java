@@ -67,8 +67,8 @@ final class OntologyLoader {
 
     static RdfFormat format(Path file) {
         return RdfFormat.ofFileName(file.toString())
-                .orElseThrow(() ->
-                        new InvalidArgument("FILE", "unknown file extension of " + file + "; use one of " + endings()));
+                .orElseThrow(() -> new InvalidArgument(
+                        "FILE", "unknown file extension of " + file + "; use one of " + extensions()));
     }
 
     /** Returns the IRI of the single ontology that a document declares. */
@@ -81,7 +81,7 @@ final class OntologyLoader {
         return new Iri(names.get(0));
     }
 
-    private static String endings() {
+    private static String extensions() {
         return Arrays.stream(RdfFormat.values())
                 .flatMap(format -> format.extensions().stream())
                 .map(ending -> "." + ending)

@@ -40,12 +40,12 @@ public final class OwnersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String spelt = TagArgument.parse(tag, terms.terms()).spelling();
+        String spelling = TagArgument.parse(tag, terms.terms()).spelling();
         List<String> owners;
         try (RegistryClient client = registry.connect(environment)) {
-            owners = client.owners(spelt);
+            owners = client.owners(spelling);
         }
-        if (json.isWanted()) {
+        if (json.isEnabled()) {
             environment.out().json(JsonOutput.strings(owners));
         } else {
             owners.forEach(environment.out()::line);

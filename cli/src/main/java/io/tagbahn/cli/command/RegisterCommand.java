@@ -164,9 +164,9 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     private Instance instance() {
-        HostPort reached = Optional.ofNullable(address)
+        HostPort hostPort = Optional.ofNullable(address)
                 .orElseThrow(() -> new InvalidArgument("--address", "is required; pass HOST:PORT"));
-        Instance instance = Instance.of(new ServiceName(name), reached)
+        Instance instance = Instance.of(new ServiceName(name), hostPort)
                 .withLocality(
                         new Locality(Optional.ofNullable(node), Optional.ofNullable(zone), Optional.ofNullable(region)))
                 .withWeight(weight)
@@ -235,11 +235,11 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     private int keepRegistered(RegistryClient client, Instance instance, List<Tag> all) {
-        environment.stop().heed();
+        environment.stop().enableGracefulStop();
         long start = environment.nanos().getAsLong();
-        Fate fate = new Fate(environment);
+        Listener listener = new Listener(environment);
         CompletableFuture<Registration> registering =
-                client.registerAsync(instance, all, fate).toCompletableFuture();
+                client.registerAsync(instance, all, listener).toCompletableFuture();
         environment.stop().awaitOr(registering);
         if (environment.stop().isRaised() && !registering.isDone()) {
             return ExitCode.DONE; // closing the client cancels the pending registration
@@ -247,10 +247,10 @@ public final class RegisterCommand implements Callable<Integer> {
         Registration registration = joined(registering);
         LeaseGrant grant = registration.grant().orElseThrow();
         print(grant, all.size(), start, grant.warnings());
-        environment.say("registered; press Ctrl-C to deregister");
-        environment.stop().awaitOr(fate.ended);
+        environment.printStatus("registered; press Ctrl-C to deregister");
+        environment.stop().awaitOr(listener.ended);
         if (!environment.stop().isRaised()) {
-            throw joined(fate.ended);
+            throw joined(listener.ended);
         }
         return deregister(registration);
     }
@@ -263,18 +263,18 @@ public final class RegisterCommand implements Callable<Integer> {
                     .orTimeout(DEREGISTER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            environment.say("could not deregister; the lease of " + registration.id() + " expires within "
+            environment.printStatus("could not deregister; the lease of " + registration.id() + " expires within "
                     + ttl.toSeconds() + " s");
             return ExitCode.UNAVAILABLE;
         }
-        environment.say("deregistered " + registration.id());
+        environment.printStatus("deregistered " + registration.id());
         return ExitCode.DONE;
     }
 
     private void print(LeaseGrant grant, int count, long startNanos, List<TagWarning> warnings) {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
-        warnings.forEach(warning -> environment.say("warning: " + warning.tag() + ": " + warning.message()));
-        if (json.isWanted()) {
+        warnings.forEach(warning -> environment.printStatus("warning: " + warning.tag() + ": " + warning.message()));
+        if (json.isEnabled()) {
             environment.out().json(JsonOutput.of(grant, count, millis));
         } else {
             environment
@@ -300,23 +300,23 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     /** Prints registration events, and completes {@code ended} if the registration fails permanently. */
-    private static final class Fate implements RegistrationListener {
+    private static final class Listener implements RegistrationListener {
 
         private final Environment environment;
         private final CompletableFuture<RegistryException> ended = new CompletableFuture<>();
 
-        Fate(Environment environment) {
+        Listener(Environment environment) {
             this.environment = environment;
         }
 
         @Override
         public void onLost(Registration registration) {
-            environment.say("lost: the registry no longer has " + registration.id() + "; registering it again");
+            environment.printStatus("lost: the registry no longer has " + registration.id() + "; registering it again");
         }
 
         @Override
         public void onReregistered(Registration registration) {
-            environment.say("registered again: " + registration.id());
+            environment.printStatus("registered again: " + registration.id());
         }
 
         @Override

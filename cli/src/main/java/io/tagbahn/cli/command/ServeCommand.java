@@ -109,8 +109,8 @@ public final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodeConfig config = NodeSettings.read(file, settings, options(), environment);
-        environment.stop().heed();
+        NodeConfig config = NodeConfigLoader.read(file, settings, options(), environment);
+        environment.stop().enableGracefulStop();
         try (Node node = Node.start(config)) {
             // A joining node becomes ready when its state transfer is complete.
             while (!node.status().ready()) {
@@ -135,7 +135,7 @@ public final class ServeCommand implements Callable<Integer> {
         }
         put(options, "cluster.replicas", replicas);
         put(options, "cluster.keys-dir", keys);
-        put(options, NodeSettings.DATA_DIRECTORY, dataDirectory);
+        put(options, NodeConfigLoader.DATA_DIRECTORY, dataDirectory);
         return options;
     }
 

@@ -70,7 +70,7 @@ public final class SetStatusCommand implements Callable<Integer> {
         try (RegistryClient client = registry.connect(environment)) {
             client.setStatus(instance, status.status, Optional.ofNullable(reason));
         }
-        environment.say(id + " is " + status);
+        environment.printStatus(id + " is " + status);
         return ExitCode.DONE;
     }
 }

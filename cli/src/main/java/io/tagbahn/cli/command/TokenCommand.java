@@ -101,12 +101,12 @@ public final class TokenCommand implements Callable<Integer> {
         @Mixin
         private JsonOption json = new JsonOption();
 
-        void tell(NewToken made, Environment environment) {
+        void print(NewToken made, Environment environment) {
             Path out = file;
             if (out != null) {
                 write(out, made.token());
             }
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 JsonObject document = json(made.info());
                 if (out == null) {
                     document.addProperty("token", made.token());
@@ -116,7 +116,7 @@ public final class TokenCommand implements Callable<Integer> {
                 return;
             }
             environment.out().line(out == null ? made.token() : made.info().id());
-            made.warnings().forEach(environment::say);
+            made.warnings().forEach(environment::printStatus);
         }
 
         private static void write(Path out, String token) {
@@ -188,9 +188,9 @@ public final class TokenCommand implements Callable<Integer> {
             destination.check();
             Map<String, String> options = new HashMap<>();
             if (dataDirectory != null) {
-                options.put(NodeSettings.DATA_DIRECTORY, dataDirectory);
+                options.put(NodeConfigLoader.DATA_DIRECTORY, dataDirectory);
             }
-            NodeConfig node = NodeSettings.read(config, List.of(), options, environment);
+            NodeConfig node = NodeConfigLoader.read(config, List.of(), options, environment);
             Token.Made made = Token.bootstrap(Optional.ofNullable(ttl), Instant.now(), new SecureRandom());
             try {
                 TokenInbox.of(node.dataDirectory()).put(made.token());
@@ -198,9 +198,9 @@ public final class TokenCommand implements Callable<Integer> {
                 throw new UncheckedIOException(
                         "cannot write the token to data directory " + node.dataDirectory() + ": " + e, e);
             }
-            destination.tell(made.told(List.of()), environment);
-            environment.say("the token becomes valid within a second if a node is running on " + node.dataDirectory()
-                    + ", otherwise when one starts");
+            destination.print(made.told(List.of()), environment);
+            environment.printStatus("the token becomes valid within a second if a node is running on "
+                    + node.dataDirectory() + ", otherwise when one starts");
             return ExitCode.DONE;
         }
     }
@@ -285,11 +285,13 @@ public final class TokenCommand implements Callable<Integer> {
                             names,
                             namePrefixes,
                             tagPrefixes,
-                            concepts.stream().map(OntologyCommand.Part::iri).toList()),
+                            concepts.stream()
+                                    .map(OntologyCommand.Subcommand::iri)
+                                    .toList()),
                     Optional.ofNullable(ttl),
                     Optional.ofNullable(note));
             try (RegistryClient client = registry.connect(environment)) {
-                destination.tell(client.tokens().create(request), environment);
+                destination.print(client.tokens().create(request), environment);
             }
             return ExitCode.DONE;
         }
@@ -313,7 +315,7 @@ public final class TokenCommand implements Callable<Integer> {
             name = "list",
             description = "List tokens without their secrets, including recently revoked or expired ones.",
             footer = {"", "Example:", "  tagbahn token list --json"})
-    public static final class Listed implements Callable<Integer> {
+    public static final class ListTokens implements Callable<Integer> {
 
         private final Environment environment;
 
@@ -323,7 +325,7 @@ public final class TokenCommand implements Callable<Integer> {
         @Mixin
         private JsonOption json = new JsonOption();
 
-        public Listed(Environment environment) {
+        public ListTokens(Environment environment) {
             this.environment = environment;
         }
 
@@ -333,7 +335,7 @@ public final class TokenCommand implements Callable<Integer> {
             try (RegistryClient client = registry.connect(environment)) {
                 all = client.tokens().list();
             }
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 JsonArray array = new JsonArray();
                 all.forEach(info -> array.add(json(info)));
                 environment.out().json(array);
@@ -401,7 +403,7 @@ public final class TokenCommand implements Callable<Integer> {
                 RegistryTokens tokens = client.tokens();
                 missing = tokens.revoke(revoked);
             }
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 JsonObject document = new JsonObject();
                 document.addProperty("id", revoked);
                 document.addProperty("revoked", true);
@@ -411,7 +413,7 @@ public final class TokenCommand implements Callable<Integer> {
                 environment.out().line(revoked + ", revoked");
             }
             if (!missing.isEmpty()) {
-                environment.say("these nodes were unreachable and will reject the token once they catch up: "
+                environment.printStatus("these nodes were unreachable and will reject the token once they catch up: "
                         + String.join(", ", missing));
             }
             return ExitCode.DONE;

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Example:", "  tagbahn watch --concept :Payment --prefix '=https://shop.example/ns#'"})
 public final class WatchCommand implements Callable<Integer> {
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL = Duration.ofMillis(50);
 
     /** Bounds the queue of unprinted results. Each watch delivers one result at a time. */
     private static final int WAITING_MAX = 1_000;
@@ -95,19 +95,19 @@ public final class WatchCommand implements Callable<Integer> {
             throw new InvalidArgument("--changes", "must be at least 1, got " + left);
         }
         TermExpander terms = termOptions.terms();
-        List<String> spelt = tags.stream()
+        List<String> spellings = tags.stream()
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
                 .distinct()
                 .toList();
         List<MatchQuery> queries = queries(terms);
-        if (spelt.isEmpty() && queries.isEmpty()) {
+        if (spellings.isEmpty() && queries.isEmpty()) {
             throw new UsageError("nothing to watch; pass --tag, --concept or --statement");
         }
-        environment.stop().heed();
+        environment.stop().enableGracefulStop();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
         try (RegistryClient client = registry.connect(environment)) {
             client.status(); // fail fast if no node is reachable
-            List<Watch> watches = watches(client, spelt, queries, events);
+            List<Watch> watches = watches(client, spellings, queries, events);
             try {
                 print(events, terms, left);
             } finally {
@@ -138,14 +138,14 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     private static List<Watch> watches(
-            RegistryClient client, List<String> spelt, List<MatchQuery> queries, BlockingQueue<Event> events) {
+            RegistryClient client, List<String> spellings, List<MatchQuery> queries, BlockingQueue<Event> events) {
         List<Watch> watches = new ArrayList<>();
-        if (!spelt.isEmpty()) {
-            watches.add(client.watch(spelt, new Queued<TagPeers>("tags", events) {
+        if (!spellings.isEmpty()) {
+            watches.add(client.watch(spellings, new Queued<TagPeers>("tags", events) {
                 @Override
                 DiscoveryReport found(TagPeers peers) {
                     return new DiscoveryReport(
-                            spelt.stream()
+                            spellings.stream()
                                     .filter(peers.instances()::containsKey)
                                     .map(tag ->
                                             Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
@@ -212,11 +212,11 @@ public final class WatchCommand implements Callable<Integer> {
                 if (error instanceof InvalidArgument || error instanceof Unauthorized) {
                     throw error; // retrying cannot help
                 }
-                environment.say(Failure.of(error).message());
+                environment.printStatus(Failure.of(error).message());
                 continue;
             }
             DiscoveryReport found = event.get().found().orElse(DiscoveryReport.NOTHING);
-            if (json.isWanted()) {
+            if (json.isEnabled()) {
                 JsonObject document = new JsonObject();
                 document.addProperty("target", event.get().target());
                 JsonObject answer = found.json();
@@ -225,10 +225,10 @@ public final class WatchCommand implements Callable<Integer> {
             } else {
                 environment
                         .out()
-                        .line("-- " + terms.shortened(event.get().target()) + ": "
+                        .line("-- " + terms.abbreviate(event.get().target()) + ": "
                                 + found.matches().size() + " found");
                 found.printMatches(environment, terms);
-                found.printOddities(environment, terms);
+                found.printWarnings(environment, terms);
             }
             environment.out().flush();
             left--;
@@ -237,7 +237,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private static Optional<Event> next(BlockingQueue<Event> events) {
         try {
-            return Optional.ofNullable(events.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.ofNullable(events.poll(POLL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -31,7 +31,7 @@ public record Environment(
     }
 
     /** Prints a status line or warning to standard error. */
-    public void say(String message) {
+    public void printStatus(String message) {
         err.println("tagbahn: " + message);
     }
 }

@@ -82,7 +82,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                             + "or --tls or --tls-ca FILE if the node uses TLS"));
         }
         if (error instanceof NotReady notReady) {
-            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(later(notReady.retryAfter())));
+            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(retryHint(notReady.retryAfter())));
         }
         if (error instanceof Overloaded overloaded) {
             return new Failure(
@@ -92,7 +92,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                             switch (overloaded.signal()) {
                                 case TRY_ELSEWHERE ->
                                     "this node is overloaded; select another with --registry HOST:PORT";
-                                case RETRY_AFTER -> later(overloaded.retryAfter());
+                                case RETRY_AFTER -> retryHint(overloaded.retryAfter());
                                 case STOP -> "the registry is overloaded; do not retry";
                             }));
         }
@@ -137,7 +137,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                         : Optional.empty());
     }
 
-    private static String later(Optional<Duration> after) {
+    private static String retryHint(Optional<Duration> after) {
         return "try again " + after.map(wait -> "in " + wait.toMillis() + " ms").orElse("in a moment");
     }
 }

@@ -11,7 +11,7 @@ public final class JsonOption {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
-    public boolean isWanted() {
+    public boolean isEnabled() {
         return json;
     }
 }

@@ -9,16 +9,16 @@ public final class OutputFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    private final boolean readerGone;
+    private final boolean brokenPipe;
 
     OutputFailure(IOException cause) {
         super("cannot write to standard output: " + cause.getMessage(), cause, false, false);
-        this.readerGone =
+        this.brokenPipe =
                 String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("broken pipe");
     }
 
     /** Returns true if the reader closed the pipe, as {@code head} does. That is not an error. */
-    public boolean readerGone() {
-        return readerGone;
+    public boolean brokenPipe() {
+        return brokenPipe;
     }
 }

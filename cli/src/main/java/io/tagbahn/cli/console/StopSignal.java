@@ -13,15 +13,15 @@ import java.util.concurrent.TimeoutException;
 public final class StopSignal {
 
     private final CompletableFuture<Void> raised = new CompletableFuture<>();
-    private volatile boolean heeded;
+    private volatile boolean graceful;
 
     /** Declares that the command shuts down gracefully on a signal. Otherwise a signal ends the process immediately. */
-    public void heed() {
-        heeded = true;
+    public void enableGracefulStop() {
+        graceful = true;
     }
 
-    public boolean isHeeded() {
-        return heeded;
+    public boolean isGraceful() {
+        return graceful;
     }
 
     public void raise() {
@@ -49,9 +49,9 @@ public final class StopSignal {
     }
 
     /** Waits for the signal with a timeout, and returns whether it was raised. */
-    public boolean await(Duration longest) {
+    public boolean await(Duration timeout) {
         try {
-            raised.get(longest.toNanos(), TimeUnit.NANOSECONDS);
+            raised.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

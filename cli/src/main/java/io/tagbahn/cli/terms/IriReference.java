@@ -24,10 +24,10 @@ final class IriReference {
         Matcher b = parts(base);
         Matcher r = parts(reference);
         if (r.group(1) != null) {
-            return compose(r.group(1), r.group(2), withoutDots(r.group(3)), r.group(4), r.group(5));
+            return compose(r.group(1), r.group(2), removeDotSegments(r.group(3)), r.group(4), r.group(5));
         }
         if (r.group(2) != null) {
-            return compose(b.group(1), r.group(2), withoutDots(r.group(3)), r.group(4), r.group(5));
+            return compose(b.group(1), r.group(2), removeDotSegments(r.group(3)), r.group(4), r.group(5));
         }
         String path = r.group(3);
         if (path.isEmpty()) {
@@ -40,7 +40,7 @@ final class IriReference {
                     ? "/" + path
                     : basePath.substring(0, basePath.lastIndexOf('/') + 1) + path;
         }
-        return compose(b.group(1), b.group(2), withoutDots(path), r.group(4), r.group(5));
+        return compose(b.group(1), b.group(2), removeDotSegments(path), r.group(4), r.group(5));
     }
 
     private static Matcher parts(String text) {
@@ -66,7 +66,7 @@ final class IriReference {
     }
 
     /** Removes {@code .} and {@code ..} segments (section 5.2.4). */
-    private static String withoutDots(String path) {
+    private static String removeDotSegments(String path) {
         StringBuilder out = new StringBuilder(path.length());
         String in = path;
         while (!in.isEmpty()) {

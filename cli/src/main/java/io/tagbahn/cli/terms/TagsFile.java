@@ -44,9 +44,9 @@ public final class TagsFile {
      */
     public static List<Tag> read(String option, String name, InputStream standardInput, TermExpander terms) {
         boolean standard = name.equals(STANDARD_INPUT);
-        String shown = standard ? "standard input" : name;
+        String displayName = standard ? "standard input" : name;
         try (InputStream file = standard ? standardInput : Files.newInputStream(Path.of(name))) {
-            return readAll(shown, new BufferedInputStream(file), terms);
+            return readAll(displayName, new BufferedInputStream(file), terms);
         } catch (NoSuchFileException e) {
             throw new InvalidArgument(option, "no such file: " + name);
         } catch (IOException e) {
@@ -54,40 +54,40 @@ public final class TagsFile {
         }
     }
 
-    private static List<Tag> readAll(String shown, InputStream in, TermExpander terms) throws IOException {
+    private static List<Tag> readAll(String displayName, InputStream in, TermExpander terms) throws IOException {
         Set<Tag> tags = new LinkedHashSet<>();
         ByteArrayOutputStream line = new ByteArrayOutputStream(256);
         int number = 0;
         boolean more = true;
         while (more) {
             number++;
-            String place = shown + ":" + number;
-            more = readLine(in, line, place);
-            String text = decoded(line, place);
+            String location = displayName + ":" + number;
+            more = readLine(in, line, location);
+            String text = decoded(line, location);
             if (number == 1 && text.startsWith("\uFEFF")) {
                 text = text.substring(1);
             }
             text = text.strip();
             if (!text.isEmpty() && !text.startsWith("#")) {
-                tags.add(tag(text, terms, place));
+                tags.add(tag(text, terms, location));
                 if (tags.size() > TAGS_MAX) {
-                    throw new InvalidArgument(place, "more than " + TAGS_MAX + " tags");
+                    throw new InvalidArgument(location, "more than " + TAGS_MAX + " tags");
                 }
             }
         }
         return new ArrayList<>(tags);
     }
 
-    private static Tag tag(String text, TermExpander terms, String place) {
+    private static Tag tag(String text, TermExpander terms, String location) {
         try {
             return Tag.parse(terms.tag(text));
         } catch (InvalidArgument e) {
-            throw e.at(place);
+            throw e.at(location);
         }
     }
 
     /** Reads one line. Returns false at the end of the file. */
-    private static boolean readLine(InputStream in, ByteArrayOutputStream line, String place) throws IOException {
+    private static boolean readLine(InputStream in, ByteArrayOutputStream line, String location) throws IOException {
         line.reset();
         while (true) {
             int c = in.read();
@@ -95,21 +95,21 @@ public final class TagsFile {
                 return c >= 0;
             }
             if (line.size() == LINE_BYTES_MAX) {
-                throw new InvalidArgument(place, "longer than " + LINE_BYTES_MAX + " bytes");
+                throw new InvalidArgument(location, "longer than " + LINE_BYTES_MAX + " bytes");
             }
             line.write(c);
         }
     }
 
     /** Decodes strictly, so that a replacement character is never registered by accident. */
-    private static String decoded(ByteArrayOutputStream line, String place) {
+    private static String decoded(ByteArrayOutputStream line, String location) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(line.toByteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new InvalidArgument(place, "not valid UTF-8");
+            throw new InvalidArgument(location, "not valid UTF-8");
         }
     }
 }

@@ -82,7 +82,7 @@ public final class TermExpander {
      * Abbreviates the N-Triples terms in a text for display, such as {@code <https://shop.example/ns#Order>} to
      * {@code :Order}.
      */
-    public String shortened(String text) {
+    public String abbreviate(String text) {
         StringBuilder out = new StringBuilder(text.length());
         int at = 0;
         while (at < text.length()) {

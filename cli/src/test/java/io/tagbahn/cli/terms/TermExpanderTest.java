@@ -124,10 +124,10 @@ final class TermExpanderTest {
 
     @Test
     void termsAreShortenedForPeople() {
-        assertThat(terms.shortened("<http://example.org/obras#Livro> <http://www.w3.org/2000/01/rdf-schema#subClassOf>"
+        assertThat(terms.abbreviate("<http://example.org/obras#Livro> <http://www.w3.org/2000/01/rdf-schema#subClassOf>"
                         + " <http://elsewhere.org/x/y> \"<http://example.org/obras#Livro>\""))
                 .isEqualTo(":Livro rdfs:subClassOf <http://elsewhere.org/x/y> \"<http://example.org/obras#Livro>\"");
-        assertThat(terms.shortened("<http://www.w3.org/1999/02/22-rdf-syntax-ns#type>"))
+        assertThat(terms.abbreviate("<http://www.w3.org/1999/02/22-rdf-syntax-ns#type>"))
                 .isEqualTo("a");
     }
 }

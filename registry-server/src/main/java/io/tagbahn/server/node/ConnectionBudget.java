@@ -21,7 +21,7 @@ record ConnectionBudget(int rpc, int http, int dns, int probes) {
     private static final int PROBES_MIN = 2;
 
     /** Returns the configured limits. */
-    static ConnectionBudget askedBy(NodeConfig config) {
+    static ConnectionBudget configured(NodeConfig config) {
         return new ConnectionBudget(
                 config.rpc().limits().connectionsMax(),
                 config.http().listen().isPresent() ? config.http().limits().connectionsMax() : 0,
@@ -31,16 +31,16 @@ record ConnectionBudget(int rpc, int http, int dns, int probes) {
 
     /** Returns this budget if it fits. Otherwise HTTP, DNS and probes get fixed fractions, and Thrift gets the rest. */
     ConnectionBudget within(FileDescriptorLimit descriptors) {
-        int asked = (int) Math.min(Integer.MAX_VALUE, (long) rpc + http + dns + probes);
-        int most = descriptors.connectionsMax(asked);
-        if (most >= asked) {
+        int requested = (int) Math.min(Integer.MAX_VALUE, (long) rpc + http + dns + probes);
+        int available = descriptors.connectionsMax(requested);
+        if (available >= requested) {
             return this;
         }
-        int ofHttp = Math.min(http, Math.max(1, most / HTTP_PART));
-        int ofDns = Math.min(dns, Math.max(1, most / SMALL_PART));
-        int ofProbes = Math.min(probes, Math.max(PROBES_MIN, most / SMALL_PART));
+        int ofHttp = Math.min(http, Math.max(1, available / HTTP_PART));
+        int ofDns = Math.min(dns, Math.max(1, available / SMALL_PART));
+        int ofProbes = Math.min(probes, Math.max(PROBES_MIN, available / SMALL_PART));
         return new ConnectionBudget(
-                Math.min(rpc, Math.max(1, most - ofHttp - ofDns - ofProbes)), ofHttp, ofDns, ofProbes);
+                Math.min(rpc, Math.max(1, available - ofHttp - ofDns - ofProbes)), ofHttp, ofDns, ofProbes);
     }
 
     @Override

@@ -16,8 +16,8 @@ record FileDescriptorLimit(long max, long open) {
     /** Clients get this many connections however low the limit is. */
     static final int CONNECTIONS_MIN = 8;
 
-    private static final long KEPT_MIN = 32;
-    private static final long KEPT_MAX = 1_024;
+    private static final long RESERVED_MIN = 32;
+    private static final long RESERVED_MAX = 1_024;
 
     /** Returns empty if the platform does not report descriptors. */
     static Optional<FileDescriptorLimit> ofThisProcess() {
@@ -28,11 +28,11 @@ record FileDescriptorLimit(long max, long open) {
     }
 
     /**
-     * Caps a connection limit so that a quarter of all descriptors, at most {@value #KEPT_MAX}, remains for other nodes
+     * Caps a connection limit so that a quarter of all descriptors, at most {@value #RESERVED_MAX}, remains for other nodes
      * and for files.
      */
     int connectionsMax(int allowed) {
-        long kept = Math.max(KEPT_MIN, Math.min(KEPT_MAX, max / 4));
-        return (int) Math.min(allowed, Math.max(CONNECTIONS_MIN, max - open - kept));
+        long reserved = Math.max(RESERVED_MIN, Math.min(RESERVED_MAX, max / 4));
+        return (int) Math.min(allowed, Math.max(CONNECTIONS_MIN, max - open - reserved));
     }
 }

@@ -6,8 +6,8 @@ public final class InvalidConfig extends IllegalArgumentException {
 
     private final String key;
 
-    public InvalidConfig(String key, String value, String legal) {
-        super(key + " = " + value + ": " + legal);
+    public InvalidConfig(String key, String value, String reason) {
+        super(key + " = " + value + ": " + reason);
         this.key = key;
     }
 

@@ -207,7 +207,7 @@ public final class Node implements AutoCloseable {
     }
 
     private static ConnectionBudget connections(NodeConfig config) {
-        ConnectionBudget asked = ConnectionBudget.askedBy(config);
+        ConnectionBudget asked = ConnectionBudget.configured(config);
         ConnectionBudget shares =
                 FileDescriptorLimit.ofThisProcess().map(asked::within).orElse(asked);
         if (!shares.equals(asked)) {

@@ -34,7 +34,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AccessFiles.class);
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final String TITLE = "tagbahn tokens 1";
+    private static final String HEADER = "tagbahn tokens 1";
 
     private final Path file;
     private final Optional<ReloadingTls> tls;
@@ -61,13 +61,13 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     /** Starts polling the inbox and the certificates. */
     @SuppressWarnings("FutureReturnValueIgnored")
     public // the task ends with its executor
-    void start(TokenInbox.Taker taker) {
-        executor.scheduleWithFixedDelay(() -> look(taker), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
+    void start(TokenInbox.Importer importer) {
+        executor.scheduleWithFixedDelay(() -> poll(importer), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void look(TokenInbox.Taker taker) {
+    private void poll(TokenInbox.Importer importer) {
         try {
-            inbox.empty(taker);
+            inbox.drain(importer);
             tls.ifPresent(ReloadingTls::refresh);
         } catch (RuntimeException e) {
             log.error("failed to poll the token inbox and the TLS certificates", e);
@@ -86,7 +86,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
 
     private static List<Token> parse(List<String> lines) throws IOException {
         int last = lines.size() - 1;
-        if (last < 1 || !lines.get(0).equals(TITLE) || !lines.get(last).equals(end(last - 1))) {
+        if (last < 1 || !lines.get(0).equals(HEADER) || !lines.get(last).equals(end(last - 1))) {
             throw new IOException("the token file is truncated or corrupt; move it away to start without its tokens");
         }
         List<Token> tokens = new ArrayList<>();
@@ -133,7 +133,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         if (written == null) {
             return;
         }
-        StringBuilder text = new StringBuilder(TITLE).append('\n');
+        StringBuilder text = new StringBuilder(HEADER).append('\n');
         tokens.forEach(token -> text.append(TokenLine.of(token)).append('\n'));
         text.append(end(tokens.size())).append('\n');
         try {

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class AuditFile implements Audit, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
-    private static final Logger told = LoggerFactory.getLogger("io.tagbahn.audit");
+    private static final Logger auditLog = LoggerFactory.getLogger("io.tagbahn.audit");
 
-    private static final long BYTES_USUAL = 10_000_000;
-    private static final int FILES_USUAL = 5;
+    private static final long BYTES_DEFAULT = 10_000_000;
+    private static final int FILES_DEFAULT = 5;
 
     /** When the queue is full, entries go only to the logger. */
     private static final int WAITING_MAX = 1_000;
@@ -43,7 +43,7 @@ public final class AuditFile implements Audit, AutoCloseable {
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("audit"));
 
     public AuditFile(Path file) {
-        this(file, BYTES_USUAL, FILES_USUAL);
+        this(file, BYTES_DEFAULT, FILES_DEFAULT);
     }
 
     /**
@@ -62,7 +62,7 @@ public final class AuditFile implements Audit, AutoCloseable {
     @Override
     public void note(AuditEntry entry) {
         String line = entry.toJson();
-        told.info("{}", line);
+        auditLog.info("{}", line);
         try {
             writer.execute(() -> write(line));
         } catch (RejectedExecutionException e) {

@@ -19,7 +19,7 @@ public final class AuditRouter implements Audit {
     private final LongSupplier ticker;
     private long secondNanos;
     private int written;
-    private long leftOut;
+    private long dropped;
 
     public AuditRouter(Audit allowed, Audit denied, LongSupplier ticker) {
         this.allowed = allowed;
@@ -44,11 +44,11 @@ public final class AuditRouter implements Audit {
             written = 0;
         }
         if (written == PER_SECOND_MAX) {
-            leftOut++;
+            dropped++;
             return;
         }
         written++;
-        denied.note(leftOut == 0 ? entry : entry.with("leftOutBefore", Long.toString(leftOut)));
-        leftOut = 0;
+        denied.note(dropped == 0 ? entry : entry.with("leftOutBefore", Long.toString(dropped)));
+        dropped = 0;
     }
 }

@@ -83,18 +83,18 @@ public final class DataDirectory implements AutoCloseable {
         Path file = file(NODE_ID);
         try {
             if (Files.exists(file)) {
-                String known = Files.readString(file, StandardCharsets.UTF_8).strip();
-                if (!NodeSettings.isNodeId(known)) {
+                String stored = Files.readString(file, StandardCharsets.UTF_8).strip();
+                if (!NodeSettings.isNodeId(stored)) {
                     throw new UncheckedIOException(
                             "data directory " + path.toAbsolutePath() + ": " + NODE_ID
                                     + " is damaged and contains no valid id; restore it, or delete it to start as a new node",
                             new IOException(file.toString()));
                 }
-                if (wanted.isPresent() && !wanted.get().equals(known)) {
+                if (wanted.isPresent() && !wanted.get().equals(stored)) {
                     throw NodeSettings.ID.invalid(
-                            wanted.get(), "data directory " + path.toAbsolutePath() + " belongs to node " + known);
+                            wanted.get(), "data directory " + path.toAbsolutePath() + " belongs to node " + stored);
                 }
-                return known;
+                return stored;
             }
             String id = wanted.orElseGet(() -> String.format("node-%016x", random.nextLong()));
             replace(file, id + "\n");
@@ -106,16 +106,16 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Replaces a file atomically: it always has either the complete old text or the complete new text. */
     static void replace(Path file, String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Override

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OperatorStatusFile.class);
-    private static final String TITLE = "tagbahn operator statuses 2";
+    private static final String HEADER = "tagbahn operator statuses 2";
     /** The header of the older format, which has no version field. */
-    private static final String TITLE_BEFORE = "tagbahn operator statuses 1";
+    private static final String HEADER_V1 = "tagbahn operator statuses 1";
 
     private static final String PRESENT = "-";
 
@@ -62,51 +62,51 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
 
     private static List<OperatorStatus> parse(List<String> lines) throws IOException {
         int last = lines.size() - 1;
-        boolean before = last >= 1 && lines.get(0).equals(TITLE_BEFORE);
+        boolean version1 = last >= 1 && lines.get(0).equals(HEADER_V1);
         if (last < 1
-                || !(before || lines.get(0).equals(TITLE))
+                || !(version1 || lines.get(0).equals(HEADER))
                 || !lines.get(last).equals(end(last - 1))) {
             throw new IOException(
                     "the status override file is truncated or corrupt; move it away to start without its overrides");
         }
-        List<OperatorStatus> words = new ArrayList<>();
+        List<OperatorStatus> overrides = new ArrayList<>();
         for (int i = 1; i < last; i++) {
-            String[] parts = lines.get(i).split("\t", before ? 4 : 5);
+            String[] parts = lines.get(i).split("\t", version1 ? 4 : 5);
             try {
-                int id = before ? 2 : 3;
-                words.add(new OperatorStatus(
+                int id = version1 ? 2 : 3;
+                overrides.add(new OperatorStatus(
                         new InstanceId(parts[id]),
                         InstanceStatus.valueOf(parts[0]),
                         parts[id + 1],
-                        before ? 1 : Long.parseLong(parts[2]),
+                        version1 ? 1 : Long.parseLong(parts[2]),
                         parts[1].equals(PRESENT) ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(parts[1]))));
             } catch (RuntimeException e) {
                 throw new IOException("cannot parse line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }
-        return words;
+        return overrides;
     }
 
     private static String end(int count) {
         return "end " + count;
     }
 
-    private static String format(List<OperatorStatus> words) {
-        StringBuilder text = new StringBuilder(TITLE).append('\n');
-        for (OperatorStatus word : words) {
-            OptionalLong gone = word.goneSinceEpochMillis();
-            text.append(word.status()).append('\t');
+    private static String format(List<OperatorStatus> overrides) {
+        StringBuilder text = new StringBuilder(HEADER).append('\n');
+        for (OperatorStatus override : overrides) {
+            OptionalLong gone = override.goneSinceEpochMillis();
+            text.append(override.status()).append('\t');
             text.append(gone.isPresent() ? Long.toString(gone.getAsLong()) : PRESENT)
                     .append('\t');
-            text.append(word.version()).append('\t');
-            text.append(word.id()).append('\t').append(word.reason()).append('\n');
+            text.append(override.version()).append('\t');
+            text.append(override.id()).append('\t').append(override.reason()).append('\n');
         }
-        return text.append(end(words.size())).append('\n').toString();
+        return text.append(end(overrides.size())).append('\n').toString();
     }
 
     @Override
-    public synchronized CompletionStage<Void> keep(List<OperatorStatus> words) {
-        latest = words;
+    public synchronized CompletionStage<Void> keep(List<OperatorStatus> overrides) {
+        latest = overrides;
         CompletableFuture<Void> waiting = next;
         if (waiting == null) {
             waiting = new CompletableFuture<>();
@@ -117,10 +117,10 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     }
 
     private void write() {
-        List<OperatorStatus> words;
+        List<OperatorStatus> overrides;
         CompletableFuture<Void> written;
         synchronized (this) {
-            words = latest;
+            overrides = latest;
             written = next;
             next = null;
         }
@@ -128,7 +128,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             return;
         }
         try {
-            DataDirectory.replace(file, format(words));
+            DataDirectory.replace(file, format(overrides));
             written.complete(null);
         } catch (IOException e) {
             log.error("cannot write {}; status overrides are in effect but will be lost at restart", file, e);

@@ -28,7 +28,7 @@ public final class TokenInbox {
     static final String FOLDER = "access";
 
     private static final Logger log = LoggerFactory.getLogger(TokenInbox.class);
-    private static final String ENDING = ".token";
+    private static final String SUFFIX = ".token";
     private static final int FILES_MAX = 100;
     private static final long FILE_BYTES_MAX = 1 << 20;
 
@@ -50,14 +50,15 @@ public final class TokenInbox {
         UserPrincipal owner = Files.getOwner(data);
         makePrivate(folder.resolve("..").normalize(), owner);
         makePrivate(folder, owner);
-        Path fresh = folder.resolve(token.id() + ".new");
-        Files.deleteIfExists(fresh);
+        Path temporary = folder.resolve(token.id() + ".new");
+        Files.deleteIfExists(temporary);
         if (isPosix(folder)) {
-            Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(
+                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(fresh, TokenLine.of(token) + "\n", StandardCharsets.UTF_8);
-        give(fresh, owner);
-        Files.move(fresh, folder.resolve(token.id() + ENDING), StandardCopyOption.ATOMIC_MOVE);
+        Files.writeString(temporary, TokenLine.of(token) + "\n", StandardCharsets.UTF_8);
+        setOwner(temporary, owner);
+        Files.move(temporary, folder.resolve(token.id() + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
     }
 
     static void makePrivate(Path directory, UserPrincipal owner) throws IOException {
@@ -66,12 +67,12 @@ public final class TokenInbox {
             if (isPosix(directory)) {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
             }
-            give(directory, owner);
+            setOwner(directory, owner);
         }
     }
 
     /** Changes a file's owner, so that the node can read a file that root created. */
-    private static void give(Path file, UserPrincipal owner) throws IOException {
+    private static void setOwner(Path file, UserPrincipal owner) throws IOException {
         if (!Files.getOwner(file).equals(owner)) {
             Files.setOwner(file, owner);
         }
@@ -82,16 +83,16 @@ public final class TokenInbox {
     }
 
     /** Receives the tokens found in the inbox. */
-    public interface Taker {
+    public interface Importer {
         /** Returns true if the tokens were stored, so that their files can be deleted. */
         boolean take(List<Token> tokens);
     }
 
     /** Imports the waiting tokens and deletes their files. */
-    void empty(Taker taker) {
+    void drain(Importer importer) {
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {
-            files = all.filter(file -> file.toString().endsWith(ENDING))
+            files = all.filter(file -> file.toString().endsWith(SUFFIX))
                     .sorted()
                     .limit(FILES_MAX)
                     .toList();
@@ -111,7 +112,7 @@ public final class TokenInbox {
                 setAside(file, e);
             }
         }
-        if (!tokens.isEmpty() && taker.take(tokens)) {
+        if (!tokens.isEmpty() && importer.take(tokens)) {
             for (Path file : read) {
                 try {
                     Files.deleteIfExists(file);

@@ -17,11 +17,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a node's configuration from a file, {@code --set} and options, in increasing order of precedence. */
-public final class NodeSettings {
+public final class NodeConfigLoader {
 
     static final String DATA_DIRECTORY = "node.data-dir";
 
-    private NodeSettings() {}
+    private NodeConfigLoader() {}
 
     /**
      * Reads and validates the settings.
