@@ -25,18 +25,21 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The decision on each call from outside, whatever protocol it comes by: whether it is begun, and what those that are not
- * are told.
+ * Admission control for client requests over all protocols: decides whether to execute or shed each one. Thread-safe.
  *
- * <p>Decided twice: by how much calls of its kind matter, before anything else is read, and by what the call says of itself
- * once that is known.
+ * <p>There are two checks. The first uses the operation's criticality, before the body is decoded. The second uses the
+ * request's context (criticality, caller and deadline), which in Thrift comes at the end of the arguments. A request
+ * can lower its criticality but not raise it, since every caller would do so. Calls between nodes are never shed.
  */
 public final class AdmissionController {
 
-    /** Callers are told to wait in proportion to how many times too much comes. */
+    /** The error message of a shed request, in every protocol. */
+    public static final String OVERLOADED_MESSAGE = "node is overloaded; the request was not executed";
+
+    /** The retry delay per multiple of the node's capacity. */
     private static final double WAIT_MILLIS = 100;
 
-    /** With more than so many times too much here, other nodes will have too much as well. */
+    /** Above this multiple of capacity, other nodes are probably overloaded too, so callers are not redirected. */
     private static final double EXCESS_MAX = 2;
 
     private static final Duration QUOTA_WAIT = Duration.ofMillis(500);
@@ -49,7 +52,7 @@ public final class AdmissionController {
     private final AdaptiveConcurrencyLimit reading;
     private final AdaptiveConcurrencyLimit writing;
     private final AdmissionCounts counts = new AdmissionCounts();
-    /** One for each loop, by its thread, on which calls are begun too. */
+    /** The gate of each event loop, keyed by the loop's thread. */
     private final Map<Thread, LoopDoor> doors = new ConcurrentHashMap<>();
 
     private final LongAdder sentElsewhere = new LongAdder();
@@ -58,12 +61,13 @@ public final class AdmissionController {
     private volatile boolean hasShed;
 
     /**
-     * Makes one.
+     * Creates a controller.
      *
-     * @param othersHaveRoom whether there are other nodes
-     * @param hasQuota whether a caller, by its name or else its address, may make another call; that is then used up
-     * @param ticker the one by which calls arrive
-     * @param randoms makes a source of chance for each loop
+     * @param othersHaveRoom reports whether there are other nodes to redirect callers to
+     * @param hasQuota takes one call from the quota of a caller, identified by name or else by address; false if none
+     *     is left
+     * @param ticker the time source of the arrival timestamps
+     * @param randoms creates a random source for each event loop
      */
     public AdmissionController(
             AdmissionTerms terms,
@@ -81,9 +85,9 @@ public final class AdmissionController {
     }
 
     /**
-     * The door of an event loop; asked for once for each, on its thread.
+     * Creates the gate of an event loop. Call this once per loop, on the loop's thread.
      *
-     * @return nothing where every call is begun
+     * @return empty if admission control is off
      */
     public Optional<LoopDoor> at(LoopTimes times) {
         if (terms.mode() == AdmissionMode.OFF) {
@@ -98,7 +102,7 @@ public final class AdmissionController {
         return counts;
     }
 
-    /** How many calls were given a signal here, before anything else of them was read. */
+    /** Counts the requests shed with this signal before their body was decoded. */
     public long signals(Signal signal) {
         return switch (signal) {
             case TRY_ELSEWHERE -> sentElsewhere.sum();
@@ -107,12 +111,15 @@ public final class AdmissionController {
         };
     }
 
-    /** Reads that may wait for other nodes at present. */
+    /** Returns the current concurrency limit for reads that wait for other nodes. */
     public int readingLimit() {
         return reading.limit();
     }
 
-    /** Writes that may wait for other nodes at present: they bear a longer wait, and find room when reads find none. */
+    /**
+     * Returns the current concurrency limit for writes. It is separate and tolerates more latency, so reads cannot
+     * starve writes.
+     */
     public int writingLimit() {
         return writing.limit();
     }
@@ -121,21 +128,20 @@ public final class AdmissionController {
         return criticality == Criticality.CRITICAL ? writing : reading;
     }
 
-    /** Whether calls were refused for want of time within the last second. */
+    /** Returns true if a request was shed in the last second. */
     public boolean isBusy() {
         return hasShed && ticker.getAsLong() - shedNanos < Duration.ofSeconds(1).toNanos();
     }
 
     /**
-     * The context of a call as it stands when the call is begun: the caller's, its deadline less the time that the call
-     * has already spent here. The call is the one that this thread's door has decided on or {@linkplain LoopDoor#resume
-     * resumed} last.
+     * Runs the second check, and returns the context with its deadline reduced by the time already spent on this node.
+     * Applies to the request that this thread's gate last admitted or {@linkplain LoopDoor#resume resumed}.
      *
-     * @param told what the call says of itself
-     * @param arrivedNanos when it was read, by the ticker
-     * @param peer where it came from
-     * @throws Overloaded where the call says that it may be refused before others, and others are being refused; and
-     *     where its caller has used up what it may use
+     * @param told the context sent by the caller
+     * @param arrivedNanos the ticker's value when the request was read
+     * @param peer the caller's address
+     * @throws Overloaded if the request is marked sheddable and such requests are being shed, or if the caller is over
+     *     its quota
      */
     public CallContext admitted(CallContext told, long arrivedNanos, SocketAddress peer) {
         LoopDoor door = doors.get(Thread.currentThread());
@@ -159,7 +165,7 @@ public final class AdmissionController {
         return told.withDeadline(remaining);
     }
 
-    /** An address as people write it. */
+    /** Formats an address as {@code host:port}. */
     public static String shown(SocketAddress peer) {
         if (peer instanceof InetSocketAddress address && !address.isUnresolved()) {
             String host = address.getAddress().getHostAddress();
@@ -179,19 +185,19 @@ public final class AdmissionController {
         counts.count(AdmissionDecision.OVER_QUOTA, usual);
         if (terms.mode() == AdmissionMode.ENFORCE) {
             throw new Overloaded(
-                    "'" + caller + "' makes more calls than it may", Signal.RETRY_AFTER, Optional.of(QUOTA_WAIT));
+                    "caller '" + caller + "' exceeded its request quota", Signal.RETRY_AFTER, Optional.of(QUOTA_WAIT));
         }
     }
 
     /**
-     * What a call that is refused is told.
+     * The advice for the caller of a shed request.
      *
-     * @param elsewhere whether to ask another node
-     * @param waitMillis after how long to come back otherwise
+     * @param elsewhere true to retry on another node
+     * @param waitMillis otherwise, the delay before retrying
      */
     public record Refusal(boolean elsewhere, double waitMillis) {}
 
-    /** The door of one loop, used by its thread alone. */
+    /** The admission gate of one event loop. Confined to the loop's thread. */
     public final class LoopDoor {
 
         private final LoopAdmission loop;
@@ -202,10 +208,10 @@ public final class AdmissionController {
         }
 
         /**
-         * Whether a call is not to be begun.
+         * Runs the first check, and returns a rejection if the request must be shed.
          *
-         * @param criticality of calls of its kind
-         * @param waitedNanos how long it may have waited until now, unread or unbegun
+         * @param criticality the operation's criticality
+         * @param waitedNanos an upper bound on the time the request has been queued
          */
         public Optional<Refusal> refusal(Criticality criticality, long waitedNanos, long nowNanos) {
             begun = criticality;
@@ -226,9 +232,9 @@ public final class AdmissionController {
         }
 
         /**
-         * Turns back to a call that was let in, where others may have come to the door while the rest of it was read.
+         * Makes an admitted request current again. Other requests may have passed the gate while its body was read.
          *
-         * @param criticality of calls of its kind
+         * @param criticality the operation's criticality
          */
         public void resume(Criticality criticality) {
             begun = criticality;
@@ -238,7 +244,7 @@ public final class AdmissionController {
             return loop.excess() <= EXCESS_MAX && othersHaveRoom.getAsBoolean();
         }
 
-        /** A second look at the call that was begun just now, as one that says that it is sheddable. */
+        /** Checks the current request again, because its context marks it as sheddable. */
         void checkTold() {
             if (loop.holds(begun, Criticality.SHEDDABLE)) {
                 return;
@@ -247,7 +253,7 @@ public final class AdmissionController {
             if (terms.mode() == AdmissionMode.ENFORCE) {
                 boolean elsewhere = isBetterElsewhere();
                 throw new Overloaded(
-                        "more calls come than this node can answer; nothing was done",
+                        OVERLOADED_MESSAGE,
                         elsewhere ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
                         elsewhere
                                 ? Optional.empty()
@@ -255,19 +261,19 @@ public final class AdmissionController {
             }
         }
 
-        /** A call that was begun waits for other nodes, and tells by how long it takes how busy they are. */
+        /** Records that a request has started to wait for other nodes. */
         public void waits(Criticality criticality) {
             waiting(criticality).begin();
         }
 
-        /** Such a call has its answer, after so long. */
+        /** Records the latency of a request that waited for other nodes. */
         public void answered(Criticality criticality, long tookNanos) {
             waiting(criticality).end(tookNanos, ticker.getAsLong());
         }
     }
 
     private void noteShed(long nowNanos) {
-        // Many times a millisecond when it matters: written once in a while only.
+        // Runs for every shed request, so write the volatile fields at most once per millisecond.
         if (!hasShed || nowNanos - shedNanos > 1_000_000) {
             shedNanos = nowNanos;
             hasShed = true;

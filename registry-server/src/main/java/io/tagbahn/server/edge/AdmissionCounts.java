@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many calls met with which decision, by criticality. May be used by many threads. */
+/** Counts admission decisions by criticality. Thread-safe. */
 public final class AdmissionCounts {
 
     private final Map<AdmissionDecision, Map<Criticality, LongAdder>> counts = new EnumMap<>(AdmissionDecision.class);
@@ -38,7 +38,7 @@ public final class AdmissionCounts {
                 Objects.requireNonNull(counts.get(decision)).get(criticality));
     }
 
-    /** All of them, as {@code decision.criticality}. */
+    /** Returns all counts, keyed by {@code decision.criticality}. */
     public Map<String, Long> all() {
         Map<String, Long> all = new TreeMap<>();
         for (AdmissionDecision decision : AdmissionDecision.values()) {

@@ -21,28 +21,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many calls of each operation ended how, and how long they took. May be used by many threads.
+ * Outcome counters and latency histograms per operation. Thread-safe.
  *
- * <p>Edges fetch a meter once for each operation; what is left to do in a call is to increment three counters.
+ * <p>An edge fetches each operation's meter once, so recording a call costs three increments.
  */
 public final class CallMeters {
 
-    /** How a call ended, as its caller has to take it. */
+    /** The outcome of a call, as seen by the caller. */
     public enum Outcome {
         OK,
-        /** There is nothing of the kind. */
+        /** The requested item does not exist. */
         NOT_FOUND,
-        /** The call makes no sense, and won't later. */
+        /** The request is invalid; retrying will not help. */
         INVALID,
-        /** A newer generation is there. */
+        /** A newer generation is registered. */
         STALE,
         UNAUTHORIZED,
         NOT_READY,
         OVERLOADED,
-        /** A fault of this node. */
+        /** An internal error on this node. */
         FAILED;
 
-        /** How a call ended that came to an error. */
+        /** Classifies an error. */
         public static Outcome of(Throwable error) {
             if (error instanceof NoPeersAvailable || error instanceof NotFound) {
                 return NOT_FOUND;
@@ -70,7 +70,7 @@ public final class CallMeters {
         }
     }
 
-    /** A caller was told what to do instead. */
+    /** Counts an overload signal sent to a caller. */
     public void signalled(Signal signal) {
         adder(signal).increment();
     }
@@ -83,12 +83,12 @@ public final class CallMeters {
         return Objects.requireNonNull(signals.get(signal));
     }
 
-    /** The meter of an operation, the same each time. */
+    /** Returns the meter of an operation, creating it on first use. */
     public Meter of(String protocol, String operation) {
         return meters.computeIfAbsent(new Key(protocol, operation), key -> new Meter(key.protocol(), key.operation()));
     }
 
-    /** All of them, in the order of their names. */
+    /** Returns all meters, sorted by protocol and operation. */
     public List<Meter> all() {
         Collection<Meter> all = meters.values();
         return all.stream()
@@ -96,13 +96,13 @@ public final class CallMeters {
                 .toList();
     }
 
-    /** Counts the calls of one operation by one protocol. */
+    /** The meter of one operation over one protocol. */
     public static final class Meter {
 
-        /** The end of the first interval is 2 to this, in nanoseconds: 16 microseconds. */
+        /** The first bucket ends at 2^14 ns, about 16 microseconds. */
         private static final int SHORTEST_BITS = 14;
 
-        /** Each interval is twice as long as the one before; what takes longer than 17 s falls into the last one. */
+        /** Each bucket's bound is twice the previous one. Calls slower than 17 s go into an extra overflow bucket. */
         private static final int INTERVALS = 21;
 
         private final String protocol;
@@ -122,7 +122,7 @@ public final class CallMeters {
             }
         }
 
-        /** A call has ended. */
+        /** Records a completed call. */
         public void ended(Outcome outcome, long tookNanos) {
             adder(outcome).increment();
             intervals[intervalOf(tookNanos)].increment();
@@ -150,12 +150,12 @@ public final class CallMeters {
             return adder(outcome).sum();
         }
 
-        /** How long all of them took together. */
+        /** Returns the total duration of all calls. */
         public double seconds() {
             return nanos.sum() / 1e9;
         }
 
-        /** How many took at most as long as each interval's end, and more than the one before; the last are those beyond. */
+        /** Returns the count per bucket, not cumulative. The last bucket is the overflow bucket. */
         public List<Long> counts() {
             List<Long> counts = new ArrayList<>();
             for (LongAdder interval : intervals) {
@@ -164,7 +164,7 @@ public final class CallMeters {
             return counts;
         }
 
-        /** Where the intervals end, in seconds; the last one has no end. */
+        /** Returns the upper bound of each bucket in seconds. The last is infinity. */
         public static List<Double> ends() {
             List<Double> ends = new ArrayList<>();
             for (int i = 0; i < INTERVALS; i++) {

@@ -15,16 +15,16 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 
-/** How the outcome of a call gets into the generated result: its value, or the error in the field for it. */
+/** Maps a call's value or error to the generated Thrift result struct. */
 public final class ThriftResults {
 
     private ThriftResults() {}
 
     /**
-     * Starts a call and puts its outcome into the result.
+     * Starts a call and stores its outcome in the result.
      *
-     * <p>An error that the method doesn't declare is told as {@link Overloaded} with the signal to stop, where that is
-     * declared; everything else is a fault of this node, for the transport to report.
+     * <p>A registry error that the method does not declare is sent as {@link Overloaded} with the signal STOP, if the
+     * method declares that. Any other failure is left to the transport, which reports an internal error.
      */
     public static <V, F extends TFieldIdEnum, R extends TBase<R, F>> CompletionStage<R> of(
             R result, Supplier<CompletionStage<V>> call, BiConsumer<R, V> success) {

@@ -12,17 +12,17 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.jspecify.annotations.Nullable;
 
-/** Methods of which each call is a span of the trace that its arguments name. */
+/** Adds tracing to Thrift methods: each call becomes a span of the trace named in its arguments. */
 public final class TracedCalls {
 
     private TracedCalls() {}
 
-    /** Methods that anybody may call: some of the calls that come without a trace begin one. */
+    /** Traces public methods. A sample of the calls without a trace parent start a new trace. */
     public static RpcService ofClients(RpcService methods, Tracing tracing) {
         return methods.begunBy(name -> new Beginner(tracing, name, true));
     }
 
-    /** Methods that other nodes call: parts of traces, and no others. */
+    /** Traces calls between nodes. They continue traces but never start one. */
     public static RpcService ofNodes(RpcService methods, Tracing tracing) {
         return methods.begunBy(name -> new Beginner(tracing, "peer " + name, false));
     }

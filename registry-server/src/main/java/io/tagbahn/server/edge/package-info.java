@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What edges that speak Thrift have in common. */
+/** Code shared by all protocols: the operation table, admission control, call meters and Thrift method binding. */
 @NullMarked
 package io.tagbahn.server.edge;
 

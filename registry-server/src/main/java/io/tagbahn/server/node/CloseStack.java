@@ -6,7 +6,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node has opened so far: it is closed in the reverse order, each part whatever became of the one before. */
+/** Closes resources in the reverse order of opening. A failure is logged and does not stop the rest from closing. */
 final class CloseStack implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CloseStack.class);

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP port of a node, on loops of its own: what goes on there doesn't hold up calls over Thrift, nor they it. */
+/** The node's HTTP port. It has its own event loops, so HTTP and Thrift traffic cannot delay each other. */
 final class HttpPort implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
@@ -42,10 +42,10 @@ final class HttpPort implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param connectionsMax as far as the process may open so many files
-     * @param resources of other parts of the node
-     * @return nothing where it is off; and where nobody has said where to listen and the usual port is taken
-     * @throws UncheckedIOException where the port that was asked for can't be had
+     * @param connectionsMax the connection limit, after applying the open file limit
+     * @param resources mounted in addition to the routes
+     * @return empty if HTTP is off, or if no address is configured and the default port is in use
+     * @throws UncheckedIOException if the configured address cannot be bound
      */
     static Optional<HttpPort> open(
             NodeConfig config,
@@ -80,7 +80,7 @@ final class HttpPort implements AutoCloseable {
                     limits,
                     sources.clock(),
                     tls.map(TlsProvider.class::cast));
-            log.info("HTTP is answered at {}", server.address());
+            log.info("serving HTTP on {}", server.address());
             return Optional.of(new HttpPort(loops, server, config.drain()));
         } catch (UncheckedIOException e) {
             loops.close();
@@ -88,8 +88,8 @@ final class HttpPort implements AutoCloseable {
                 throw e;
             }
             log.warn(
-                    "HTTP is not answered: {} can't be had, perhaps another node of this machine has it. Set"
-                            + " http.listen=HOST:PORT to another port, or http.listen=off",
+                    "HTTP is disabled: cannot bind {}, which may be in use by another node. Set "
+                            + "http.listen=HOST:PORT to choose another port, or http.listen=off",
                     listen);
             return Optional.empty();
         }

@@ -69,7 +69,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A registry node that runs.
+ * A running registry node. Use it to embed Tagbahn in an application or a test. Thread-safe.
  *
  * <pre>{@code
  * try (Node node = Node.start(NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder)))) {
@@ -85,7 +85,7 @@ public final class Node implements AutoCloseable {
 
     private static final long COUNTERS_MILLIS = 500;
 
-    /** Where a node's time and chance come from. */
+    /** The node's sources of time and randomness. */
     record Sources(LongSupplier ticker, InstantSource clock, RandomGenerator random) {
 
         static Sources system() {
@@ -93,10 +93,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** How a node finds its cluster. */
+    /** Supplies the cluster membership. */
     @FunctionalInterface
     interface Joining {
-        /** @param self this node, not yet ready to be read from */
+        /** @param self this node, which cannot serve reads yet */
         Membership join(ClusterMember self);
     }
 
@@ -199,7 +199,7 @@ public final class Node implements AutoCloseable {
             this.dns = config.dns().map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
             guard.phase(Phase.READY);
-            log.info("node {} is ready at {}, reached at {}", id, server.address(), advertised);
+            log.info("node {} is ready, listening on {}, advertised as {}", id, server.address(), advertised);
         } catch (RuntimeException e) {
             opened.close();
             throw e;
@@ -212,7 +212,9 @@ public final class Node implements AutoCloseable {
                 FileDescriptorLimit.ofThisProcess().map(asked::within).orElse(asked);
         if (!shares.equals(asked)) {
             log.warn(
-                    "the process may open too few files (ulimit -n): connections are {}, instead of {}", shares, asked);
+                    "the open file limit (ulimit -n) is too low: connection limits are {} instead of {}",
+                    shares,
+                    asked);
         }
         return shares;
     }
@@ -236,7 +238,7 @@ public final class Node implements AutoCloseable {
                 access.service(guard, limits));
     }
 
-    /** What the HTTP port serves besides the registry: a line for each. */
+    /** Creates the resources that are mounted on the HTTP port. */
     private List<WebResource> webResources(NodeConfig config, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
         resources.add(opened.add(new MetricsResource(metrics.metrics(), guard::checkReads, metrics::refresh)));
@@ -265,7 +267,7 @@ public final class Node implements AutoCloseable {
                 keys);
     }
 
-    /** The series that it shows, as documented. */
+    /** Returns the manual's table of metrics. */
     String seriesTable() {
         return metrics.metrics().table();
     }
@@ -304,16 +306,15 @@ public final class Node implements AutoCloseable {
         return joined.cluster();
     }
 
-    /** Its registrations as a whole; for edges. */
     RegistrationsService registrations() {
         return services.registrations();
     }
 
     /**
-     * Starts a node; when this returns, it answers.
+     * Starts a node. It accepts requests when this method returns.
      *
-     * @throws InvalidConfig where the settings don't fit this machine or the data directory
-     * @throws UncheckedIOException where the data directory or the port can't be had; the message says which
+     * @throws InvalidConfig if the settings do not fit this machine or the data directory
+     * @throws UncheckedIOException if the data directory cannot be opened or a port cannot be bound
      */
     public static Node start(NodeConfig config) {
         return start(config, Sources.system());
@@ -323,7 +324,7 @@ public final class Node implements AutoCloseable {
         return new Node(config, sources, Optional.empty());
     }
 
-    /** Starts a node of a cluster; it is {@linkplain NodeStatus#ready() ready} once it holds what it owns. */
+    /** Starts a node with the given membership. It is {@linkplain NodeStatus#ready() ready} after state transfer. */
     static Node start(NodeConfig config, Sources sources, Joining joining) {
         return new Node(config, sources, Optional.of(joining));
     }
@@ -332,32 +333,32 @@ public final class Node implements AutoCloseable {
         return id;
     }
 
-    /** The address that the node listens on. */
+    /** Returns the bound address of the Thrift port. */
     public InetSocketAddress address() {
         return server.address();
     }
 
-    /** The address at which it answers HTTP; absent where it doesn't. */
+    /** Returns the bound address of the HTTP port, or empty if HTTP is disabled. */
     public Optional<InetSocketAddress> httpAddress() {
         return web.map(HttpPort::address);
     }
 
-    /** The address under which others reach it. */
+    /** Returns the Thrift address that the node advertises to clients and other nodes. */
     public HostPort advertised() {
         return advertised;
     }
 
-    /** Where it answers DNS, over UDP and TCP; absent where it doesn't. */
+    /** Returns the bound address of the DNS port (UDP and TCP), or empty if DNS is disabled. */
     public Optional<InetSocketAddress> dnsAddress() {
         return dns.map(DnsServer::address);
     }
 
-    /** Where other nodes reach it; absent where it takes no part in a cluster. */
+    /** Returns the address for traffic between nodes, or empty if the node does not use gossip. */
     public Optional<HostPort> memberAddress() {
         return joined.presentMemberPort().map(MemberPort::address);
     }
 
-    /** What its membership has counted since its start; nothing where it takes no part in a cluster. */
+    /** Returns the gossip counters since startup, or an empty map if the node does not use gossip. */
     public CompletableFuture<Map<SwimCounter, Long>> memberCounts() {
         return joined.presentMemberPort()
                 .map(port -> port.gossip().counts().toCompletableFuture())
@@ -365,9 +366,10 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * All that it has counted since its start, by name: {@code gossip.} of membership, {@code packets.} of datagrams,
-     * {@code peer.} of the port for other nodes, {@code rpc.} of the public port, {@code http.} of the HTTP port, {@code admission.} of what it
-     * took on there, {@code keys.} of its keys.
+     * Returns all counters since startup, by name. The prefixes are {@code gossip.} (membership), {@code packets.}
+     * (gossip datagrams), {@code peer.} (the port for other nodes), {@code rpc.} (the Thrift port), {@code http.} (the
+     * HTTP port), {@code admission.} (load shedding), {@code access.} (denied requests) and {@code keys.} (cluster key
+     * reloads).
      */
     public CompletableFuture<Map<String, Long>> counters() {
         return memberCounts().thenApply(gossip -> counters(gossip).all());
@@ -386,14 +388,14 @@ public final class Node implements AutoCloseable {
         return counters;
     }
 
-    /** What it has counted, for those that look into the matter later. */
+    /** Logs the counters at shutdown, for later diagnosis. */
     private void logCounters() {
         try {
-            log.info("node {} counted {}", id, counters(memberCounts().get(COUNTERS_MILLIS, TimeUnit.MILLISECONDS)));
+            log.info("node {} counters: {}", id, counters(memberCounts().get(COUNTERS_MILLIS, TimeUnit.MILLISECONDS)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("no counts: {}", e.toString());
+            log.debug("cannot read counters: {}", e.toString());
         }
     }
 
@@ -410,8 +412,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Stops the node: it takes nothing new, finishes what is under way, keeps what has to survive, and lets go of its
-     * data directory. May be called again.
+     * Shuts the node down gracefully: it leaves the cluster, stops accepting requests, finishes those in flight,
+     * persists its state and releases the data directory. Idempotent.
      */
     @Override
     public void close() {
@@ -420,7 +422,7 @@ public final class Node implements AutoCloseable {
                 return;
             }
             closed = true;
-            log.info("node {} stops", id);
+            log.info("node {} is stopping", id);
             logCounters();
             cluster().leave();
             guard.phase(Phase.STOPPING);
@@ -429,7 +431,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Stops as a process that is killed does: without a word to the other nodes. */
+    /** Stops the node without notifying other nodes, to simulate a crash. Idempotent. */
     public void kill() {
         synchronized (opened) {
             if (!closed) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node has for access: its tokens, and the certificate that clients see. */
+/** The node's access control: its tokens and the TLS certificate of its client ports. */
 final class NodeAccess implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(NodeAccess.class);
@@ -49,7 +49,7 @@ final class NodeAccess implements AutoCloseable {
                 new Access(mode, config.access().anonymousReads(), tokens::present, this::knowsTokens, sources.clock());
     }
 
-    /** @throws InvalidConfig where the certificate can't be used */
+    /** @throws InvalidConfig if the certificate cannot be loaded */
     static NodeAccess open(AccessMode mode, NodeConfig config, Node.Sources sources) {
         return new NodeAccess(mode, config, sources);
     }
@@ -66,7 +66,7 @@ final class NodeAccess implements AutoCloseable {
         return access;
     }
 
-    /** Of all ports for clients; absent where they are plain. */
+    /** Returns the TLS configuration of the client ports, or empty if they are plaintext. */
     Optional<ReloadingTls> tls() {
         return tls;
     }
@@ -93,31 +93,32 @@ final class NodeAccess implements AutoCloseable {
     private TokenReplicator spread() {
         TokenReplicator shared = spread;
         if (shared == null) {
-            throw new NotReady("the node is starting", Optional.empty());
+            throw new NotReady("node is starting", Optional.empty());
         }
         return shared;
     }
 
-    /** Begins to look for tokens that are handed in at this machine, and for new certificates. */
+    /** Starts polling the data directory for bootstrap tokens, and the certificate files for changes. */
     void start(String node, Audit audit) {
         keeper.start(handed -> take(handed, node, audit));
         if (access.mode() == AccessMode.OPEN) {
-            log.info("access is open: whoever reaches {} may read and change everything", config.listen());
+            log.info("access is open: anyone who can reach {} can read and change everything", config.listen());
         } else if (tokens.present().size() == 0) {
             log.warn(
-                    "calls need tokens, and none is known yet: 'tagbahn token bootstrap --data-dir {}' makes the first",
+                    "tokens are required but none exists yet; create the first with "
+                            + "'tagbahn token bootstrap --data-dir {}'",
                     config.dataDirectory());
         }
     }
 
     private boolean take(List<Token> handed, String node, Audit audit) {
-        // Files that stay are handed in again at each look.
+        // A file that has not been deleted yet is delivered again on every poll.
         List<Token> fresh = handed.stream().filter(token -> !isKnown(token)).toList();
         long deadlineNanos =
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
         spread().spread(handed, deadlineNanos).whenComplete((missing, error) -> {
             if (error != null) {
-                log.warn("tokens that were handed in do not hold everywhere yet: {}", error.toString());
+                log.warn("bootstrap tokens are not yet replicated to all nodes: {}", error.toString());
             }
         });
         fresh.stream().filter(this::isKnown).forEach(token -> audit.note(takenIn(token, node)));

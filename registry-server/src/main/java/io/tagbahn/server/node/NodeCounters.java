@@ -14,18 +14,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All that a node has counted since its start, by name: the one place from which it is read. */
+/** Collects the counters of a node's components into one map, keyed by name. */
 final class NodeCounters {
 
     private final Map<String, Long> counts = new TreeMap<>();
 
-    /** Of the machine of membership. */
     NodeCounters gossip(Map<SwimCounter, Long> gossip) {
         gossip.forEach((counter, count) -> put("gossip.", counter, count));
         return this;
     }
 
-    /** Of datagrams on their way to that machine. */
     NodeCounters packets(PacketCipher seal) {
         for (PacketCounter counter : PacketCounter.values()) {
             put("packets.", counter, seal.counted(counter));
@@ -33,7 +31,7 @@ final class NodeCounters {
         return this;
     }
 
-    /** Of a port: {@code peer} for other nodes, {@code rpc} for all. */
+    /** Adds the counters of a Thrift port: {@code peer} for other nodes, {@code rpc} for clients. */
     NodeCounters port(String port, RpcServerStats stats) {
         counts.put(port + ".connections-open", (long) stats.connectionsOpen());
         counts.put(port + ".connections-accepted", stats.connectionsAccepted());
@@ -47,7 +45,6 @@ final class NodeCounters {
         return this;
     }
 
-    /** Of the HTTP port. */
     NodeCounters http(HttpStats stats) {
         counts.put("http.connections-open", (long) stats.connectionsOpen());
         counts.put("http.connections-accepted", stats.connectionsAccepted());
@@ -59,7 +56,6 @@ final class NodeCounters {
         return this;
     }
 
-    /** What became of the calls from outside. */
     NodeCounters admission(AdmissionController door) {
         door.counts().all().forEach((name, count) -> counts.put("admission." + name, count));
         counts.put("admission.waiting-limit", (long) door.readingLimit());
@@ -67,7 +63,6 @@ final class NodeCounters {
         return this;
     }
 
-    /** Calls that were not allowed. */
     NodeCounters denials(Denials denials) {
         for (Unauthorized.Reason reason : Unauthorized.Reason.values()) {
             put("access.denied-", reason, denials.of(reason));
@@ -85,12 +80,12 @@ final class NodeCounters {
         counts.put(group + counter.name().toLowerCase(Locale.ROOT).replace('_', '-'), count);
     }
 
-    /** By name, in alphabetical order. */
+    /** Returns the counters, sorted by name. */
     Map<String, Long> all() {
         return new TreeMap<>(counts);
     }
 
-    /** Those that are not 0, in a line. */
+    /** Formats the non-zero counters on one line. */
     @Override
     public String toString() {
         Map<String, Long> counted = all();

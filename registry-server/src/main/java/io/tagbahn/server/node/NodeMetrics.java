@@ -35,13 +35,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The series of a node, and where each comes from. */
+/** Declares the node's metrics and their sources. */
 final class NodeMetrics {
 
     /**
-     * The parts of a node that have something to show; some come later than the others, or never.
+     * The components that provide metrics. Some start later than others, or are disabled.
      *
-     * @param gossip what membership has counted; told by its own thread
+     * @param gossip fetches the counters from the gossip thread
      */
     record Parts(
             Services services,
@@ -89,7 +89,7 @@ final class NodeMetrics {
         return metrics;
     }
 
-    /** Asks those for their numbers that other threads own. */
+    /** Fetches the values that are owned by other threads. */
     CompletionStage<?> refresh() {
         CompletableFuture<?> counted = parts.gossip().get().thenAccept(counts -> gossip = counts);
         CompletableFuture<?> watched = parts.watches()
@@ -111,11 +111,11 @@ final class NodeMetrics {
     private void addNode() {
         metrics.gauge(
                 "tagbahn_ready",
-                "1 where the node answers and holds what it owns.",
+                "1 if the node accepts requests and has finished state transfer.",
                 () -> flag(parts.services().registry().status().ready()));
         metrics.gauge(
                 "tagbahn_uptime_seconds",
-                "How long the node has run.",
+                "Time since the node started.",
                 () -> parts.services().registry().status().uptime().toMillis() / 1e3);
         metrics.info(
                 "tagbahn_node",
@@ -127,49 +127,48 @@ final class NodeMetrics {
     private void addData() {
         metrics.gauge(
                 "tagbahn_entries",
-                "Entries that the node holds, service names and tags alike.",
+                "Entries (service names and tags) stored on this node.",
                 () -> parts.replica().entryCount());
         metrics.gauge(
                 "tagbahn_instances",
-                "Instances that the node holds.",
+                "Instances stored on this node.",
                 () -> parts.replica().instanceCount());
         metrics.gauge(
                 "tagbahn_leases",
-                "Leases that the node keeps, as a home of their registrations.",
+                "Leases for which this node is a home.",
                 () -> parts.replica().leaseCount());
         metrics.counter(
                 "tagbahn_leases_expired",
-                "Leases that ended here without a heartbeat.",
+                "Leases that expired on this node.",
                 () -> parts.replica().expiredCount());
         metrics.gauge(
                 "tagbahn_leases_held",
-                "1 while leases are held past their end, because too many ended at once.",
+                "1 while self-preservation pauses lease expiry because too many leases lapsed together.",
                 () -> flag(parts.replica().isHolding()));
         metrics.gauge(
                 "tagbahn_writes_waiting",
-                "Writes that wait for their turn.",
+                "Writes queued for the store.",
                 () -> parts.replica().writesWaiting());
     }
 
     private void addHealth() {
-        healthGauge("tagbahn_health_instances", "Instances that the node checks.", HealthStats::watched);
-        healthGauge("tagbahn_health_failing", "Instances that the node checks and that fail.", HealthStats::failing);
+        healthGauge("tagbahn_health_instances", "Instances that this node health-checks.", HealthStats::watched);
+        healthGauge("tagbahn_health_failing", "Instances that fail this node's health checks.", HealthStats::failing);
         healthGauge(
                 "tagbahn_health_unchecked",
-                "Instances that the node should check and doesn't, being more than it may.",
+                "Instances assigned to this node that are not checked because they exceed its limit.",
                 HealthStats::left);
-        String checks = "Checks that the node has made, by what they came to.";
+        String checks = "Health checks run, by outcome.";
         healthCounter("tagbahn_health_checks", checks, HealthStats::passed, "outcome", "passed");
         healthCounter("tagbahn_health_checks", checks, HealthStats::failed, "outcome", "failed");
         healthCounter("tagbahn_health_checks", checks, HealthStats::unknown, "outcome", "unknown");
         healthCounter(
-                "tagbahn_health_questions",
-                "Times that another home was asked to check an instance before it counts as failing.",
-                HealthStats::asked);
-        String held = "Instances that were not taken out: another home found them working, or too many failed at once.";
+                "tagbahn_health_questions", "Requests to another home to confirm a failing check.", HealthStats::asked);
+        String held = "Failures that were not applied because another home found the instance "
+                + "healthy (other) or too many failed at once (wave).";
         healthCounter("tagbahn_health_held", held, HealthStats::heldByOthers, "by", "other");
         healthCounter("tagbahn_health_held", held, HealthStats::heldByWave, "by", "wave");
-        String verdicts = "Instances that were found failing, or working again.";
+        String verdicts = "Health transitions, by new verdict.";
         healthCounter("tagbahn_health_verdicts", verdicts, HealthStats::down, "verdict", "failing");
         healthCounter("tagbahn_health_verdicts", verdicts, HealthStats::up, "verdict", "passing");
     }
@@ -187,20 +186,20 @@ final class NodeMetrics {
     }
 
     private void addCluster() {
-        clusterGauge("tagbahn_ring_share", "The node's share of the ring, 0..1.", ClusterStats::share);
+        clusterGauge("tagbahn_ring_share", "This node's share of the ring, from 0 to 1.", ClusterStats::share);
         clusterGauge("tagbahn_ring_members", "Nodes on the ring.", ClusterStats::members);
         clusterGauge(
                 "tagbahn_ring_moving",
-                "1 while entries change their owners, because nodes have come or gone.",
+                "1 while entries move to new owners after a membership change.",
                 figures -> flag(figures.isFilling()));
         clusterGauge(
                 "tagbahn_hints_waiting",
-                "Changes that other nodes could not be told of yet.",
+                "Hints (writes for unreachable nodes) waiting for handoff.",
                 ClusterStats::hintsWaiting);
         for (MemberState state : MemberState.values()) {
             metrics.gauge(
                     "tagbahn_members",
-                    "Nodes that this one knows of, by what it takes them for.",
+                    "Members known to this node, by state.",
                     () -> parts.cluster().get().stream()
                             .flatMap(cluster -> cluster.view().members().stream())
                             .map(Member::state)
@@ -209,12 +208,12 @@ final class NodeMetrics {
                     "state",
                     lower(state));
         }
-        String rounds = "Rounds in which the node compared what it holds with others.";
+        String rounds = "Anti-entropy rounds, by outcome.";
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairs, "outcome", "done");
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairsFailed, "outcome", "failed");
         clusterCounter(
                 "tagbahn_repair_copies",
-                "Copies that such rounds sent, took out or moved.",
+                "Copies sent, removed or moved by anti-entropy.",
                 ClusterStats::repairedCopies);
     }
 
@@ -234,7 +233,7 @@ final class NodeMetrics {
         for (SwimCounter counter : SwimCounter.values()) {
             metrics.counter(
                     "tagbahn_gossip",
-                    "What membership has done and met with, such as probes, suspicions and messages that were dropped.",
+                    "Membership events, such as probes, suspicions and dropped messages.",
                     () -> gossip.getOrDefault(counter, 0L),
                     "event",
                     lower(counter));
@@ -242,7 +241,7 @@ final class NodeMetrics {
         for (PacketCounter counter : PacketCounter.values()) {
             metrics.counter(
                     "tagbahn_packets",
-                    "Datagrams of other nodes, by what became of them.",
+                    "Gossip datagrams received, by result.",
                     () -> parts.members()
                             .get()
                             .map(port -> port.seal().counted(counter))
@@ -255,42 +254,43 @@ final class NodeMetrics {
     private void addMeaning() {
         metrics.info(
                 "tagbahn_closure",
-                "The set of ontologies that questions by meaning are answered under.",
+                "The version of the ontology set used for semantic queries.",
                 "version",
                 () -> parts.meaning().closure().version());
         metrics.gauge(
                 "tagbahn_ontologies",
-                "Ontologies in force.",
+                "Ontologies loaded.",
                 () -> parts.meaning().figures().ontologies());
         metrics.counter(
                 "tagbahn_inference_questions",
-                "Questions by meaning over the node's own tags, of callers and of other nodes.",
+                "Semantic queries evaluated against this node's tags, for clients and other nodes.",
                 () -> parts.meaning().figures().questions());
         metrics.counter(
                 "tagbahn_inference_questions_refused",
-                "Those that were refused because too many waited.",
+                "Semantic queries rejected because the queue was full.",
                 () -> parts.meaning().figures().questionsRefused());
         metrics.gauge(
                 "tagbahn_inference_questions_waiting",
-                "Those that wait for a thread.",
+                "Semantic queries waiting for a thread.",
                 () -> parts.meaning().figures().questionsWaiting());
         metrics.counter(
                 "tagbahn_inference_compilations",
-                "Times that the tags were put under another set of ontologies.",
+                "Rebuilds of the tag index after an ontology change.",
                 () -> parts.meaning().figures().compilations());
         metrics.gauge(
                 "tagbahn_inference_compile_seconds",
-                "How long that took the last time; 0 before the first.",
+                "Duration of the last index rebuild; 0 before the first.",
                 () -> parts.meaning().figures().compiledNanos() / 1e9);
     }
 
     private void addWatches() {
-        metrics.gauge("tagbahn_watch_questions", "Different questions that are watched.", () -> watches.targets());
+        metrics.gauge("tagbahn_watch_questions", "Distinct queries being watched.", () -> watches.targets());
         metrics.gauge(
                 "tagbahn_watch_readers",
-                "Calls that wait for changes of their answers; streams that wait as one are one.",
+                "Long polls waiting for a change. A group of identical event streams counts once.",
                 () -> watches.readers());
-        metrics.gauge("tagbahn_watch_bytes", "Memory that questions and their answers take.", () -> watches.bytes());
+        metrics.gauge(
+                "tagbahn_watch_bytes", "Memory used by watched queries and their results.", () -> watches.bytes());
     }
 
     private void addCalls() {
@@ -298,7 +298,7 @@ final class NodeMetrics {
         for (Signal signal : Signal.values()) {
             metrics.counter(
                     "tagbahn_signals",
-                    "Rejections, by what they told the caller to do.",
+                    "Overload responses, by signal.",
                     () -> parts.calls().signals(signal) + parts.door().signals(signal),
                     "signal",
                     lower(signal));
@@ -307,7 +307,7 @@ final class NodeMetrics {
             for (Criticality criticality : Criticality.values()) {
                 metrics.counter(
                         "tagbahn_admission",
-                        "Calls at the door, by what was decided and by how much they matter.",
+                        "Admission decisions, by decision and criticality.",
                         () -> parts.door().counts().counted(decision, criticality),
                         "decision",
                         lower(decision),
@@ -315,7 +315,7 @@ final class NodeMetrics {
                         lower(criticality));
             }
         }
-        String limit = "Calls that may wait for other nodes at present.";
+        String limit = "Current concurrency limit for calls that wait for other nodes.";
         metrics.gauge(
                 "tagbahn_admission_waiting_limit", limit, () -> parts.door().readingLimit(), "calls", "reads");
         metrics.gauge(
@@ -323,7 +323,7 @@ final class NodeMetrics {
         for (Unauthorized.Reason reason : Unauthorized.Reason.values()) {
             metrics.counter(
                     "tagbahn_denials",
-                    "Calls that were not allowed, by what was wrong.",
+                    "Unauthorized calls, by reason.",
                     () -> parts.services().guard().denials().of(reason),
                     "reason",
                     lower(reason));
@@ -333,53 +333,53 @@ final class NodeMetrics {
     private void addPort(String port, Supplier<Optional<RpcServerStats>> stats) {
         metrics.gauge(
                 "tagbahn_connections",
-                "Connections that are open.",
+                "Open Thrift connections.",
                 () -> stats.get().map(RpcServerStats::connectionsOpen).orElse(0),
                 "port",
                 port);
         metrics.gauge(
                 "tagbahn_calls_in_flight",
-                "Calls that were begun and are not answered.",
+                "Thrift calls in progress.",
                 () -> stats.get().map(RpcServerStats::callsInFlight).orElse(0),
                 "port",
                 port);
         portCounter(
                 port,
                 "tagbahn_connections_accepted",
-                "Connections that were accepted.",
+                "Thrift connections accepted.",
                 stats,
                 RpcServerStats::connectionsAccepted);
         portCounter(
                 port,
                 "tagbahn_calls_received",
-                "Calls that came, those refused among them.",
+                "Thrift calls received, including rejected ones.",
                 stats,
                 RpcServerStats::calls);
         portCounter(
                 port,
                 "tagbahn_protocol_errors",
-                "Calls that could not be read.",
+                "Thrift messages that could not be decoded.",
                 stats,
                 RpcServerStats::protocolErrors);
         portCounter(
                 port,
                 "tagbahn_unknown_methods",
-                "Calls of methods that don't exist.",
+                "Calls to unknown Thrift methods.",
                 stats,
                 RpcServerStats::unknownMethods);
         portCounter(
                 port,
                 "tagbahn_faults",
-                "Calls that failed by a fault of this node.",
+                "Thrift calls that failed with an internal error.",
                 stats,
                 RpcServerStats::handlerFailures);
-        portCounter(port, "tagbahn_received_bytes", "Bytes that came.", stats, RpcServerStats::bytesIn);
-        portCounter(port, "tagbahn_sent_bytes", "Bytes that went.", stats, RpcServerStats::bytesOut);
+        portCounter(port, "tagbahn_received_bytes", "Bytes received.", stats, RpcServerStats::bytesIn);
+        portCounter(port, "tagbahn_sent_bytes", "Bytes sent.", stats, RpcServerStats::bytesOut);
         for (CloseReason reason : CloseReason.values()) {
             portCounter(
                     port,
                     "tagbahn_connections_closed",
-                    "Connections that ended, by why.",
+                    "Thrift connections closed, by reason.",
                     stats,
                     each -> each.closes(reason),
                     "reason",
@@ -402,16 +402,15 @@ final class NodeMetrics {
     }
 
     private void addHttp() {
-        metrics.gauge(
-                "tagbahn_http_connections", "Connections for HTTP that are open.", () -> http().connectionsOpen());
-        metrics.gauge("tagbahn_http_streams", "Streams of events that are open.", () -> http().streamsOpen());
-        metrics.counter("tagbahn_http_requests", "Requests over HTTP.", () -> http().requests());
-        metrics.counter("tagbahn_http_events", "Events that were sent on streams.", () -> http().events());
+        metrics.gauge("tagbahn_http_connections", "Open HTTP connections.", () -> http().connectionsOpen());
+        metrics.gauge("tagbahn_http_streams", "Open event streams.", () -> http().streamsOpen());
+        metrics.counter("tagbahn_http_requests", "HTTP requests received.", () -> http().requests());
+        metrics.counter("tagbahn_http_events", "Server-sent events sent.", () -> http().events());
         for (int kind = 2; kind <= 5; kind++) {
             int first = kind;
             metrics.counter(
                     "tagbahn_http_responses",
-                    "Answers over HTTP, by the first digit of their status.",
+                    "HTTP responses, by status class.",
                     () -> http().answers().entrySet().stream()
                             .filter(answer -> answer.getKey() / 100 == first)
                             .mapToLong(Map.Entry::getValue)
@@ -426,37 +425,36 @@ final class NodeMetrics {
     }
 
     private void addDns() {
-        String queries = "Queries of DNS, by how they came.";
+        String queries = "DNS queries, by transport.";
         metrics.counter("tagbahn_dns_queries", queries, () -> dns().queriesUdp(), "transport", "udp");
         metrics.counter("tagbahn_dns_queries", queries, () -> dns().queriesTcp(), "transport", "tcp");
         for (String code : DnsStats.CODES) {
             metrics.counter(
                     "tagbahn_dns_answers",
-                    "Answers of DNS, by their code.",
+                    "DNS responses, by response code.",
                     () -> dns().answers().getOrDefault(code, 0L),
                     "code",
                     code);
         }
-        metrics.counter("tagbahn_dns_truncated", "Answers from which some was left out.", () -> dns().truncated());
+        metrics.counter("tagbahn_dns_truncated", "Truncated DNS responses.", () -> dns().truncated());
         metrics.counter(
                 "tagbahn_dns_dropped",
-                "Datagrams that are no queries, and answers that nobody took.",
+                "Datagrams dropped because they were not queries or the response could not be sent.",
                 () -> dns().dropped());
         metrics.counter(
                 "tagbahn_dns_busy",
-                "Queries refused because there was too much to do, or over the sender's quota.",
+                "DNS queries rejected because of overload or the sender's quota.",
                 () -> dns().busy());
-        metrics.gauge("tagbahn_dns_connections", "Connections for DNS that are open.", () -> dns().connectionsOpen());
+        metrics.gauge("tagbahn_dns_connections", "Open DNS connections over TCP.", () -> dns().connectionsOpen());
         metrics.counter(
                 "tagbahn_dns_connections_refused",
-                "Those closed as they came, because too many were open.",
+                "DNS connections rejected at the connection limit.",
                 () -> dns().connectionsRefused());
         metrics.counter(
                 "tagbahn_dns_connections_timed_out",
-                "Those closed because no query, or no reading, came.",
+                "DNS connections closed because the client was idle or stopped reading.",
                 () -> dns().connectionsTimedOut());
-        metrics.gauge(
-                "tagbahn_dns_names", "Names that DNS knows, in all spellings taken together.", () -> dns().names());
+        metrics.gauge("tagbahn_dns_names", "Names in the case-insensitive DNS index.", () -> dns().names());
     }
 
     private DnsStats dns() {
@@ -464,7 +462,7 @@ final class NodeMetrics {
     }
 
     private void addKeys() {
-        String reloads = "Times that the keys of nodes were read again, by how that ended.";
+        String reloads = "Reloads of the cluster keys, by outcome.";
         metrics.counter(
                 "tagbahn_key_reloads",
                 reloads,

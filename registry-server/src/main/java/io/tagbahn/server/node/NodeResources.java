@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a node stands on before it answers anything.
+ * The resources that a node opens before it binds any port.
  *
- * @param id of the node, the same whenever it starts in this directory
- * @param keys that nodes prove by that they belong together; absent where they talk plainly
- * @param access who may do what, and the certificate of its ports
+ * @param id the node's id, which is persisted in the data directory
+ * @param keys authenticate and encrypt traffic between nodes; empty if that traffic is plaintext
+ * @param access the tokens and the TLS certificate for clients
  */
 record NodeResources(
         NodeConfig config,
@@ -26,7 +26,7 @@ record NodeResources(
         Optional<ClusterKeys> keys,
         NodeAccess access) {
 
-    /** @throws InvalidConfig where the settings don't fit this machine or the data directory */
+    /** @throws InvalidConfig if the settings do not fit this machine or the data directory */
     static NodeResources open(NodeConfig config, Node.Sources sources, CloseStack opened) {
         AccessMode mode = mode(config);
         DataDirectory directory = opened.add(DataDirectory.open(config.dataDirectory()));
@@ -37,7 +37,7 @@ record NodeResources(
         return new NodeResources(config, sources, directory, id, keys, access);
     }
 
-    /** Tokens are needed at all ports where they are at one. */
+    /** If either client port requires tokens, both do. */
     private static AccessMode mode(NodeConfig config) {
         AccessMode rpc = config.access().modeAt(NodeSettings.LISTEN, config.listen());
         AccessMode http = config.http()

@@ -32,7 +32,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The front door of a node for tokens, beside {@link RegistryService}, through which every call is admitted. */
+/** Creates, lists and revokes access tokens. */
 public final class AccessService {
 
     private static final Logger log = LoggerFactory.getLogger(AccessService.class);
@@ -47,7 +47,7 @@ public final class AccessService {
     private final InstantSource clock;
     private final RandomGenerator random;
 
-    /** @param random cryptographically strong */
+    /** @param random a cryptographically strong source for token secrets */
     public AccessService(
             RequestGuard gate,
             TokenTable tokens,
@@ -64,9 +64,9 @@ public final class AccessService {
     }
 
     /**
-     * Makes a token that holds at all nodes that can be reached, with scopes that its maker has as well.
+     * Creates a token and replicates it to all reachable nodes. The caller can grant only scopes that it has itself.
      *
-     * @return fails with {@link Unauthorized}, and with {@link Overloaded} where there are too many
+     * @return fails with {@link Unauthorized}, or with {@link Overloaded} if the token limit is reached
      */
     public CompletionStage<NewToken> create(TokenRequest request, CallContext context) {
         Map<String, String> what =
@@ -79,7 +79,7 @@ public final class AccessService {
         CompletionStage<NewToken> done = managed(context, (deadlineNanos, caller) -> {
             for (Scope scope : request.scopes()) {
                 if (!caller.has(scope)) {
-                    throw new Unauthorized(caller + " can't hand on what it doesn't have: the scope " + scope);
+                    throw new Unauthorized(caller + " cannot grant a scope that it does not have: " + scope);
                 }
             }
             Token.Made made;
@@ -87,12 +87,11 @@ public final class AccessService {
                 made = Token.make(request, caller.id(), clock.instant(), random);
             }
             what.put("token", made.token().id());
-            log.info("{} makes {} for {}", caller, made.token(), request.scopes());
+            log.info("{} created {} with scopes {}", caller, made.token(), request.scopes());
             return spread.get().spread(List.of(made.token()), deadlineNanos).thenApply(missing -> {
                 List<String> warnings = warnings(request);
                 if (!missing.isEmpty()) {
-                    warnings.add(
-                            "not known yet at " + String.join(", ", missing) + ", which could not be told at once");
+                    warnings.add("not yet replicated to " + String.join(", ", missing) + ", which did not respond");
                 }
                 return made.told(warnings);
             });
@@ -107,15 +106,15 @@ public final class AccessService {
             return warnings;
         }
         if (request.scopes().contains(Scope.REGISTER) && !limits.isOfNames()) {
-            warnings.add("its names are not limited: it may register under any service's name");
+            warnings.add("the token's names are not limited: it can register under any service name");
         }
         if (request.scopes().contains(Scope.REGISTER) && !limits.isOfTags()) {
-            warnings.add("its tags are not limited: what it registers may be found under any concept");
+            warnings.add("the token's tags are not limited: it can register instances under any concept");
         }
         return warnings;
     }
 
-    /** All tokens that are known, without their secrets, in the order of their ids. */
+    /** Lists all tokens, sorted by id, without their secrets. */
     public CompletionStage<List<TokenInfo>> list(CallContext context) {
         return managed(context, (deadlineNanos, caller) -> {
             List<TokenInfo> all = new ArrayList<>();
@@ -125,25 +124,26 @@ public final class AccessService {
                 all.add(token.info());
             }
             if (bytes > limits.answerBytesMax()) {
-                throw new Overloaded(all.size() + " tokens don't fit into one answer", Signal.STOP, Optional.empty());
+                throw new Overloaded(
+                        all.size() + " tokens exceed the response size limit", Signal.STOP, Optional.empty());
             }
             return CompletableFuture.completedFuture(all);
         });
     }
 
     /**
-     * Revokes a token: here at once, elsewhere as soon as nodes hear of it.
+     * Revokes a token. It stops working on this node at once, and on other nodes when the revocation reaches them.
      *
-     * @return the nodes that could not be told at once; fails with {@link NotFound}
+     * @return the nodes that have not received the revocation yet; fails with {@link NotFound}
      */
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
         CompletionStage<List<String>> done = managed(context, (deadlineNanos, caller) -> {
-            Token known = tokens.present().token(id).orElseThrow(() -> new NotFound("there is no token of this id"));
+            Token known = tokens.present().token(id).orElseThrow(() -> new NotFound("no token has this id"));
             if (known.info().revoked().isPresent()) {
                 return CompletableFuture.completedFuture(List.of());
             }
             Instant now = clock.instant();
-            log.info("{} revokes {}", caller, known);
+            log.info("{} revoked {}", caller, known);
             return spread.get().spread(List.of(known.revokedAt(now)), deadlineNanos);
         });
         return gate.audited("revokeToken", Map.of("token", shown(id)), context, done);
@@ -152,13 +152,13 @@ public final class AccessService {
     private <T> CompletionStage<T> managed(CallContext context, RequestGuard.CallBy<T> call) {
         return gate.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
             if (!spread.get().isReady()) {
-                throw new NotReady("the node is still getting the tokens of its cluster", Optional.of(AGAIN));
+                throw new NotReady("node is still loading the cluster's tokens", Optional.of(AGAIN));
             }
             return call.start(deadlineNanos, caller);
         });
     }
 
-    /** What is no id may be a token by mistake: its text goes nowhere. */
+    /** Hides a malformed id from the audit log, because it may be a secret passed by mistake. */
     private static String shown(String id) {
         return Token.isId(id) ? id : "(no id)";
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-/** Where it is written down what operators did. */
+/** The audit log of operator actions. */
 @FunctionalInterface
 public interface Audit {
 
-    /** Nowhere. */
+    /** Discards all entries. */
     Audit NONE = entry -> {};
 
-    /** Writes an entry down, in the order of the calls. Does not block. */
+    /** Appends an entry, preserving call order. Does not block. */
     void note(AuditEntry entry);
 }

@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What somebody did, or tried to do, that is an operator's business.
+ * An operator action, or an attempt at one.
  *
- * @param node that was asked
- * @param operation as the API calls it
- * @param who the id of the token that was shown; {@code open} where none is needed, {@code anonymous} where none was
- *     shown, {@code unknown} where it is none that was ever made, {@code bootstrap} for who writes to the data directory
- * @param caller the name that the caller gives itself, which nobody has checked
- * @param from the address that the call came from
- * @param what was to be done, by the names of its parts
- * @param outcome {@code done}, or the kind of error
- * @param error what the caller was told
+ * @param node the node that received the request
+ * @param operation the operation's name in the API
+ * @param who the id of the presented token; {@code open} if no token is required, {@code anonymous} if none was
+ *     presented, {@code unknown} if the token was never issued, {@code bootstrap} for a token added through the data
+ *     directory
+ * @param caller the caller's self-reported name; not verified
+ * @param from the caller's network address
+ * @param what the operation's arguments, by name
+ * @param outcome {@code done}, or the error type
+ * @param error the error message sent to the caller
  */
 public record AuditEntry(
         Instant time,
@@ -34,28 +35,30 @@ public record AuditEntry(
 
     private static final int FIRST_PRINTABLE = 0x20;
 
-    /** What is written of one value; callers may send more before it is refused. */
+    /** Values are truncated to this length. A rejected request can contain longer ones. */
     private static final int VALUE_CHARS_MAX = 2_000;
 
     public AuditEntry {
         what = Map.copyOf(what);
     }
 
-    /** Whether its caller had no leave: he was told so, or showed no token that is known and was refused before that. */
+    /**
+     * Returns true if the request was unauthorized, or had no known token and failed before the authorization check.
+     */
     public boolean isDenied() {
         return outcome.equals(Unauthorized.class.getSimpleName())
                 || who.equals(Access.ANONYMOUS)
                 || who.equals(Access.UNKNOWN);
     }
 
-    /** The same with one more part. */
+    /** Returns a copy with one more argument. */
     public AuditEntry with(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(what);
         more.put(name, value);
         return new AuditEntry(time, node, operation, who, caller, from, more, outcome, error);
     }
 
-    /** One line of JSON, without its end. */
+    /** Formats the entry as one line of JSON, without a line terminator. */
     public String toJson() {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("time", time.toString());

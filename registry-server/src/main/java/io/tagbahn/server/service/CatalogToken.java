@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Where a reader of the catalogue goes on; good at any node.
+ * The resume token of a catalog reader. Valid on any node.
  *
- * @param position where the logs stood when the reader began
- * @param after the last entry of the pages so far; absent once all have been read
+ * @param position the positions of the change logs when the reader started
+ * @param after the last entry returned so far; empty once the snapshot has been read completely
  */
 record CatalogToken(CatalogReader.Position position, Optional<String> after) {
 
@@ -41,12 +41,12 @@ record CatalogToken(CatalogReader.Position position, Optional<String> after) {
                 out.writeUTF(after.get());
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is written anywhere
+            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
         }
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
     }
 
-    /** Absent where the text is no token. */
+    /** Parses a token, or returns empty if the text is malformed. */
     static Optional<CatalogToken> parse(String text) {
         try (DataInputStream in = new DataInputStream(
                 new ByteArrayInputStream(Base64.getUrlDecoder().decode(text)))) {

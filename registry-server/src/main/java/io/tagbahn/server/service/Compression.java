@@ -12,21 +12,21 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Documents packed and unpacked; what comes from outside is never unpacked beyond a limit. */
+/** Gzip for ontology documents. Decompression stops at a size limit. */
 final class Compression {
 
     static final String GZIP = "gzip";
 
     private Compression() {}
 
-    /** @throws InvalidArgument with field {@code contentEncoding} */
+    /** @throws InvalidArgument for field {@code contentEncoding} if the encoding is not gzip */
     static void check(Optional<String> encoding) {
         encoding.filter(name -> !name.equals(GZIP)).ifPresent(name -> {
-            throw new InvalidArgument("contentEncoding", "'" + name + "' is not gzip");
+            throw new InvalidArgument("contentEncoding", "must be gzip, got '" + name + "'");
         });
     }
 
-    /** @throws InvalidArgument with field {@code document} where it is not packed so, or larger than the limit */
+    /** @throws InvalidArgument for field {@code document} if it is not valid gzip or exceeds the limit */
     static byte[] unpacked(ByteBuffer document, Optional<String> encoding, int bytesMax) {
         byte[] bytes = new byte[document.remaining()];
         document.duplicate().get(bytes);
@@ -36,11 +36,11 @@ final class Compression {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             byte[] unpacked = in.readNBytes(bytesMax);
             if (unpacked.length == bytesMax && in.read() >= 0) {
-                throw new InvalidArgument("document", "larger than " + bytesMax + " bytes once unpacked");
+                throw new InvalidArgument("document", "must be at most " + bytesMax + " bytes after decompression");
             }
             return unpacked;
         } catch (IOException e) {
-            throw new InvalidArgument("document", "is not packed with gzip: " + e.getMessage());
+            throw new InvalidArgument("document", "is not valid gzip: " + e.getMessage());
         }
     }
 
@@ -49,7 +49,7 @@ final class Compression {
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(document);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is written anywhere
+            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
         }
         return out.toByteArray();
     }

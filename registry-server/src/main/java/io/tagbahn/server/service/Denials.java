@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many calls were not allowed, by what was wrong with them. */
+/** Counts unauthorized requests by reason. Thread-safe. */
 public final class Denials {
 
     private final Map<Unauthorized.Reason, LongAdder> counts = new EnumMap<>(Unauthorized.Reason.class);

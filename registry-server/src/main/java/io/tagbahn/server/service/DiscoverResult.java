@@ -7,6 +7,6 @@ import java.util.List;
 /**
  * The live instances of a service.
  *
- * @param degraded true where the answer may be incomplete or stale
+ * @param degraded true if the result may be incomplete or stale
  */
 public record DiscoverResult(List<InstanceView> peers, boolean degraded) {}

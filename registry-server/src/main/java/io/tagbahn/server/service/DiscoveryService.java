@@ -36,13 +36,13 @@ import java.util.function.Supplier;
  */
 public final class DiscoveryService {
 
-    /** What a text or a list takes besides its bytes, in any protocol. */
+    /** The encoding overhead of a string or list, in any protocol. */
     static final int HEADER_BYTES = 8;
 
-    /** Entries that a limited caller may not see, after which a page ends. */
+    /** A page ends after skipping this many entries that a limited token may not read. */
     static final int HIDDEN_PER_PAGE_MAX = 10_000;
 
-    /** Entries that other nodes are asked for at once for a limited caller, however short its page. */
+    /** The minimum batch fetched from other nodes for a limited token, however small the page. */
     private static final int ENTRIES_SIFTED_MIN = 1_000;
 
     private final RequestGuard gate;
@@ -58,9 +58,9 @@ public final class DiscoveryService {
     }
 
     /**
-     * The instances of a service that may be called.
+     * Returns the live instances of a service.
      *
-     * @return fails with {@link NoPeersAvailable}, {@link InvalidServiceName}
+     * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
         return gate.read(context, Permissions.readName(serviceName), deadlineNanos -> {
@@ -83,8 +83,7 @@ public final class DiscoveryService {
         }
         if (!size.fits()) {
             throw new Overloaded(
-                    "the answer would be longer than " + limits.answerBytesMax()
-                            + " bytes, which is the most that this node sends",
+                    "response would exceed this node's limit of " + limits.answerBytesMax() + " bytes",
                     Signal.STOP,
                     Optional.empty());
         }
@@ -95,20 +94,21 @@ public final class DiscoveryService {
     }
 
     private static NotReady ownersSilent() {
-        return new NotReady("no node that holds this could be reached", Optional.of(RequestGuard.NOT_READY_RETRY));
+        return new NotReady("no owner of the entry is reachable", Optional.of(RequestGuard.NOT_READY_RETRY));
     }
 
     /**
-     * The instances under each of the tags that may be called.
+     * Returns the live instances of each tag.
      *
-     * @return fails with {@link NoPeersAvailable} where no tag has any, {@link InvalidArgument} where a tag is not one
+     * @return fails with {@link NoPeersAvailable} if no tag has any, or with {@link InvalidArgument} if a tag is
+     *     malformed
      */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, CallContext context) {
         return gate.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
-                        tags.size() + " tags; 1.." + limits.tagsPerQueryMax() + " in one call are allowed");
+                        "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
             return cluster.get().isAlone() ? answer(foundHere(tags)) : foundAnywhere(tags, deadlineNanos);
         });
@@ -130,7 +130,7 @@ public final class DiscoveryService {
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
-            // Entries are canonical: a tag that is one needs no parsing.
+            // Stored entries are canonical, so a tag that equals one needs no parsing.
             entries.add(replica.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
         return cluster.get().find(entries, deadlineNanos).thenApply(answer -> {
@@ -158,7 +158,7 @@ public final class DiscoveryService {
         }
     }
 
-    /** @param answered whether anything is known; if not, nothing found means nothing */
+    /** @param answered true if the owners responded; otherwise an empty result proves nothing */
     private static PeersByTag checked(
             Map<String, List<InstanceView>> found,
             List<String> tags,
@@ -168,8 +168,8 @@ public final class DiscoveryService {
         if (!size.fits()) {
             throw new InvalidArgument(
                     "serviceTags",
-                    "the answer would be longer than " + size.bytesMax()
-                            + " bytes, which is the most that this node sends: ask for fewer tags in one call");
+                    "response would exceed this node's limit of " + size.bytesMax()
+                            + " bytes; request fewer tags per call");
         }
         if (found.isEmpty()) {
             throw answered && !degraded
@@ -187,7 +187,7 @@ public final class DiscoveryService {
                 peers.add(peer);
             }
         };
-        // Entries are canonical: a tag that is one needs no parsing. This is the common case.
+        // Fast path: stored entries are canonical, so a tag that equals one needs no parsing.
         if (!replica.forEachPeer(tag, collector)) {
             String entry = canonical(() -> "serviceTags[" + index + "]", tag);
             if (!entry.equals(tag)) {
@@ -206,22 +206,23 @@ public final class DiscoveryService {
     }
 
     /**
-     * A page of entries, service names and tags alike, in the order of their UTF-8 bytes; to a limited caller those that
-     * it may read, so that a page may have few or none and yet not be the last.
+     * Returns a page of entries (service names and tags) in UTF-8 byte order. A limited token gets only the entries
+     * that it may read, so a page may be short or empty without being the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
         return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
             int limit = query.limit().orElse(limits.namesPerPageMax());
             if (limit < 1 || limit > limits.namesPerPageMax()) {
-                throw new InvalidArgument("limit", limit + " is not within 1.." + limits.namesPerPageMax());
+                throw new InvalidArgument(
+                        "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + limit);
             }
             if (query.prefix().length() > Tag.BYTES_MAX) {
-                throw new InvalidArgument("prefix", "longer than " + Tag.BYTES_MAX + " bytes of UTF-8");
+                throw new InvalidArgument("prefix", "must be at most " + Tag.BYTES_MAX + " bytes of UTF-8");
             }
             Optional<String> after = query.cursor()
                     .filter(text -> !text.isEmpty())
                     .map(text -> NamesCursor.parse(text).after());
-            // The cursor to the next page has to fit as well: it is as long as an entry, in base64.
+            // Reserve space for the next cursor, which is one entry in base64.
             PageBuilder page = new PageBuilder(
                     limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> gate.mayRead(caller, entry));
             if (cluster.get().isAlone()) {
@@ -233,7 +234,7 @@ public final class DiscoveryService {
         });
     }
 
-    /** Reads on past hidden entries, so that the cursor of the page names one that its reader may see. */
+    /** Reads past hidden entries, so that the page's cursor names an entry that the caller may see. */
     private static CompletionStage<NamesPage> filled(
             PageBuilder page,
             Optional<String> after,

@@ -9,15 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Where a listing goes on: behind an entry. It says so itself, so that any node can go on from there, whether or not the
- * entry still exists.
+ * The cursor of an entry listing. It contains the last entry, so any node can resume the listing, even if that entry
+ * has been removed.
  */
 record NamesCursor(String after) {
 
     private static final String FORM = "1.";
     private static final int CHARS_MAX = FORM.length() + (Tag.BYTES_MAX + 2) / 3 * 4;
 
-    /** @throws InvalidArgument with field {@code cursor} where no node has made the text */
+    /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
     static NamesCursor parse(String text) {
         if (text.startsWith(FORM) && text.length() <= CHARS_MAX) {
             try {
@@ -34,10 +34,10 @@ record NamesCursor(String after) {
     }
 
     private static InvalidArgument unknown() {
-        return new InvalidArgument("cursor", "not the nextCursor of any page");
+        return new InvalidArgument("cursor", "must be the nextCursor of a previous page");
     }
 
-    /** The form in which callers carry it. */
+    /** Encodes the cursor for clients. */
     String text() {
         return FORM + Base64.getUrlEncoder().withoutPadding().encodeToString(after.getBytes(StandardCharsets.UTF_8));
     }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Which entries to list.
+ * A request for a page of entries.
  *
- * @param prefix what they begin with; empty for all
- * @param limit how many at most; as many as a page may hold where absent
- * @param cursor where the page before said that this one begins
+ * @param prefix the required prefix; empty for all entries
+ * @param limit the maximum number of entries; defaults to the maximum page size
+ * @param cursor the {@code nextCursor} of the previous page
  */
 public record NamesQuery(String prefix, OptionalInt limit, Optional<String> cursor) {}

@@ -2,10 +2,10 @@
 package io.tagbahn.server.service;
 
 /**
- * What does not change about a node while it runs.
+ * The facts about a node that are fixed at startup.
  *
- * @param version of the program
- * @param startedNanos when it started, by its ticker
- * @param replicas nodes that hold each entry (k), where the cluster has as many
+ * @param version the Tagbahn version
+ * @param startedNanos the ticker's value at startup
+ * @param replicas the replication factor (k)
  */
 public record NodeInfo(String id, String version, long startedNanos, int replicas) {}

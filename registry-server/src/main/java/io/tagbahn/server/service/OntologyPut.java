@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A document that somebody wants in force.
+ * A request to add or replace an ontology.
  *
- * @param document its bytes, perhaps packed
- * @param contentEncoding how it is packed
- * @param dryRun whether only to say what would change
+ * @param document the document's bytes, possibly compressed
+ * @param contentEncoding the compression, if any
+ * @param dryRun true to report the effect without applying it
  */
 public record OntologyPut(
         Iri iri, ByteBuffer document, String mediaType, Optional<String> contentEncoding, boolean dryRun) {}

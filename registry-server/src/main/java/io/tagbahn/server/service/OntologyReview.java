@@ -19,13 +19,13 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a document would change for the tags that are registered, and what is odd about it; looks and changes nothing. */
+/** Checks an ontology draft against the registered tags, and reports warnings and the effect on matches. Read-only. */
 final class OntologyReview {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyReview.class);
     private static final int PAGE_ENTRIES = 10_000;
 
-    /** Terms of tags that no ontology knows, of which some are told. */
+    /** The maximum number of undefined terms quoted in a warning. */
     private static final int UNKNOWN_TERMS_MAX = 10;
 
     private final Cluster cluster;
@@ -37,7 +37,6 @@ final class OntologyReview {
     private int tagsUnknown;
     private boolean degraded;
 
-    /** What was found. */
     record Review(List<String> warnings, OntologyEffect effect) {}
 
     OntologyReview(Cluster cluster, OntologyRepository repository, OntologyDraft draft, long deadlineNanos) {
@@ -47,11 +46,11 @@ final class OntologyReview {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** @param withEffect whether to compare, besides looking for what is odd */
+    /** @param withEffect true to also compute which tags gain or lose matches */
     CompletionStage<Review> look(boolean withEffect) {
         return pages(Optional.empty(), withEffect).handle((done, error) -> {
             if (error != null) {
-                log.info("the registered tags could not be looked at: {}", error.toString());
+                log.info("cannot check the ontology against the registered tags: {}", error.toString());
                 degraded = true;
             }
             return new Review(warnings(), effect);
@@ -81,7 +80,7 @@ final class OntologyReview {
             try {
                 tags.add(Tag.parse(entry));
             } catch (InvalidArgument e) {
-                log.debug("left out an entry that is no tag", e);
+                log.debug("skipping an entry that is not a valid tag", e);
             }
         }
         for (Tag tag : tags) {
@@ -107,7 +106,7 @@ final class OntologyReview {
                     + String.join(", ", some));
         }
         if (degraded) {
-            warnings.add("not all registered tags could be looked at");
+            warnings.add("some registered tags could not be checked");
         }
         return warnings;
     }

@@ -34,19 +34,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** The front door of a node for ontologies, beside {@link RegistryService}, through which every call is admitted. */
+/** Adds, replaces, removes and reads ontologies. */
 public final class OntologyService {
 
     static final Duration PUT_DEADLINE_DEFAULT = Duration.ofSeconds(60);
 
     private static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
 
-    /** Documents that are unpacked and not in force yet: each may be as large as one may be, and what it compiles to. */
+    /**
+     * The maximum number of concurrent uploads. Each holds a decompressed document and its compiled closure in memory.
+     */
     static final int DRAFTS_MAX = 2;
 
     private static final Duration DRAFTS_RETRY = Duration.ofMillis(500);
 
-    /** Most warnings in one receipt. */
+    /** The maximum number of warnings in a receipt. */
     static final int WARNINGS_MAX = 100;
 
     private final RequestGuard gate;
@@ -55,7 +57,7 @@ public final class OntologyService {
     private final ServiceLimits limits;
     private final InstantSource clock;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
-    /** The versions of changes that have been admitted and have not ended: the last one of each document. */
+    /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
     public OntologyService(
@@ -73,15 +75,15 @@ public final class OntologyService {
 
     private OntologyRepository shelf() {
         if (!replicator.get().isReady()) {
-            throw new NotReady("the node is still getting its ontologies", Optional.of(NOT_READY_RETRY));
+            throw new NotReady("node is still loading its ontologies", Optional.of(NOT_READY_RETRY));
         }
         return replicator.get().repository();
     }
 
     /**
-     * Puts a document into force on all nodes that can be reached, in place of what there was under its IRI.
+     * Adds or replaces the ontology with the given IRI on all reachable nodes.
      *
-     * @return fails with {@link InvalidArgument}, the reason with line and column where they are known
+     * @return fails with {@link InvalidArgument}, including the line and column if they are known
      */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
         CompletionStage<OntologyReceipt> done =
@@ -91,7 +93,8 @@ public final class OntologyService {
                     OntologyRepository shelf = shelf();
                     if (!drafts.tryAcquire()) {
                         throw new Overloaded(
-                                DRAFTS_MAX + " ontologies are being worked on at this node, which is the most",
+                                "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX
+                                        + "); retry later",
                                 Signal.RETRY_AFTER,
                                 Optional.of(DRAFTS_RETRY));
                     }
@@ -114,7 +117,7 @@ public final class OntologyService {
                         done);
     }
 
-    /** Runs what ends a change once it has ended, however that was. */
+    /** Starts a change and runs the cleanup after it completes, fails or throws. */
     private static <T> CompletionStage<T> ended(Supplier<CompletionStage<T>> change, Runnable end) {
         CompletionStage<T> done;
         try {
@@ -163,19 +166,20 @@ public final class OntologyService {
                 .thenApply(missing -> {
                     List<String> warnings = new ArrayList<>(review.warnings());
                     if (!shelf().present().head(head.iri()).equals(Optional.of(head))) {
-                        warnings.add("not in force: a change that came later has taken its place");
+                        warnings.add("not in effect: superseded by a later change");
                     }
                     if (!missing.isEmpty()) {
-                        warnings.add("not in force yet at " + String.join(", ", missing)
-                                + ", which could not be reached or could not take it; they are told again");
+                        warnings.add("not yet in effect on " + String.join(", ", missing)
+                                + " (unreachable, or the update failed); replication will be retried");
                     }
                     return receipt(draft.ontology(), head.version(), warnings, Optional.empty());
                 });
     }
 
     /**
-     * Given when a change is admitted, so that of two the one that began later stands however long they take. Above what is
-     * known here and not below the clock: two nodes that put at once come to one order.
+     * Assigns a version when a change is admitted, so that the later of two changes wins however long each takes. The
+     * version exceeds the one known here and is at least the wall clock, which orders concurrent changes on different
+     * nodes.
      */
     private long nextVersion(Iri iri) {
         long known =
@@ -208,7 +212,7 @@ public final class OntologyService {
     }
 
     /**
-     * Takes a document out of force on all nodes that can be reached.
+     * Removes an ontology from all reachable nodes.
      *
      * @return fails with {@link NotFound}
      */
@@ -235,17 +239,17 @@ public final class OntologyService {
         return shelf().present()
                 .head(iri.value())
                 .filter(head -> !head.isRemoved())
-                .orElseThrow(() -> new NotFound("there is no ontology " + iri.value()));
+                .orElseThrow(() -> new NotFound("ontology not found: " + iri.value()));
     }
 
-    /** A document, with the encoding in which it is. */
+    /** A document and its content encoding. */
     public record Packed(OntologyDocument document, Optional<String> contentEncoding) {}
 
     /**
-     * The document under an IRI, as it was put.
+     * Returns an ontology's document as it was uploaded.
      *
-     * @param gzip whether the caller takes it packed
-     * @return fails with {@link NotFound}, and with {@link Overloaded} where it is too long for a message
+     * @param gzip true if the caller accepts gzip
+     * @return fails with {@link NotFound}, or with {@link Overloaded} if the document exceeds the response size limit
      */
     public CompletionStage<Packed> get(Iri iri, boolean gzip, CallContext context) {
         return gate.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
@@ -255,8 +259,9 @@ public final class OntologyService {
                 byte[] sent = gzip ? Compression.packed(document) : document;
                 if (sent.length > limits.answerBytesMax()) {
                     throw new Overloaded(
-                            "the document has " + sent.length + " bytes, and an answer " + limits.answerBytesMax()
-                                    + " at most" + (gzip ? "" : ": ask for it packed with gzip"),
+                            "document of " + sent.length + " bytes exceeds the response limit of "
+                                    + limits.answerBytesMax() + " bytes"
+                                    + (gzip ? "" : "; request it with gzip encoding"),
                             Signal.STOP,
                             Optional.empty());
                 }
@@ -267,7 +272,7 @@ public final class OntologyService {
         });
     }
 
-    /** All documents, in the order of their IRIs. */
+    /** Lists all ontologies, sorted by IRI. */
     public CompletionStage<List<OntologyInfo>> list(CallContext context) {
         return gate.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
             OntologySet set = shelf().present();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A page of entries while it is filled: takes in those that its reader may see, for as long as they fit. */
+/** Collects the entries that the caller may read, until the page reaches its count or size limit. */
 final class PageBuilder implements Predicate<String> {
     private final List<String> names = new ArrayList<>();
     private final int limit;
@@ -28,7 +28,7 @@ final class PageBuilder implements Predicate<String> {
     public boolean test(String entry) {
         if (!visible.test(entry)) {
             more = ++hidden > DiscoveryService.HIDDEN_PER_PAGE_MAX;
-            // A cursor can be read: it names a hidden entry only where there is no other way to get on.
+            // Callers can decode a cursor, so it names a hidden entry only if the listing cannot advance otherwise.
             if (!more && names.isEmpty()) {
                 last = Optional.of(entry);
             }
@@ -43,7 +43,7 @@ final class PageBuilder implements Predicate<String> {
         return !more;
     }
 
-    /** Whether all entries so far were hidden, and it takes further ones. */
+    /** Returns true if all entries so far were hidden and the page accepts more. */
     boolean awaitsItsFirst() {
         return names.isEmpty() && !more;
     }

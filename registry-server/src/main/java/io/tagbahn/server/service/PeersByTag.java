@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The live instances under each of the tags that were asked for, spelt as they were asked for.
+ * The live instances of each requested tag, keyed by the spelling used in the request.
  *
- * @param peers in the order of the query; a tag that no live instance carries is absent
- * @param degraded true where the answer may be incomplete or stale
+ * @param peers in request order; tags without a live instance are omitted
+ * @param degraded true if the result may be incomplete or stale
  */
 public record PeersByTag(Map<String, List<InstanceView>> peers, boolean degraded) {}

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-/** Whether a node answers. */
+/** The lifecycle phase of a node. */
 public enum Phase {
-    /** It is being put together: it says so, and answers nothing but its status. */
+    /** The node is starting. It reports its status and rejects other requests. */
     STARTING,
     READY,
-    /** It is on its way out: it says so, and answers nothing but its status. */
+    /** The node is shutting down. It reports its status and rejects other requests. */
     STOPPING
 }

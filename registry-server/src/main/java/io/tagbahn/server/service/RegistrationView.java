@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A registration as its homes know it.
+ * A registration as stored on its homes.
  *
- * @param instance with the status that it says of itself
- * @param tags sorted; the service name isn't among them
- * @param lease how long it is from one renewal
- * @param left what was left of it when it was read
- * @param operatorStatus what an operator says of the instance
- * @param operatorReason why, where that was said
- * @param failing why it fails the checks of the registry; absent where it doesn't, or isn't checked
+ * @param instance the instance, with its self-reported status
+ * @param tags sorted, without the service name
+ * @param lease the lease duration
+ * @param left the remaining lease time when the record was read
+ * @param operatorStatus the status override, if any
+ * @param operatorReason the reason given for the override, if any
+ * @param failing why the health check fails; empty if it passes or there is no check
  */
 public record RegistrationView(
         Instance instance,
@@ -35,7 +35,7 @@ public record RegistrationView(
         tags = List.copyOf(tags);
     }
 
-    /** @param mayRead asked of each tag; the others are left out */
+    /** @param mayRead selects the tags to include */
     static RegistrationView of(Change.RecordCopy record, Predicate<String> mayRead) {
         String name = record.instance().serviceName().value();
         boolean said = record.word().status() != InstanceStatus.UP;
@@ -52,12 +52,14 @@ public record RegistrationView(
                 Optional.of(record.verdict()).filter(HealthVerdict::failing).map(HealthVerdict::reason));
     }
 
-    /** The same with tags that are equal to those that it has. */
+    /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
     public RegistrationView withTags(List<String> equal) {
         return new RegistrationView(instance, equal, generation, lease, left, operatorStatus, operatorReason, failing);
     }
 
-    /** What holds: the strictest of what the instance and what an operator says, and of what its checks come to. */
+    /**
+     * Returns the effective status: the strictest of the instance's own status, the override and the health verdict.
+     */
     public InstanceStatus status() {
         return failing.isPresent()
                 ? InstanceStatus.OUT_OF_SERVICE

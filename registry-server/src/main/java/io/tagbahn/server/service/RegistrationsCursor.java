@@ -11,13 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Where a walk over all registrations goes on; it says so itself, so that any node can go on from there. */
+/** The cursor of a registration listing. It is self-contained, so any node can resume the listing. */
 record RegistrationsCursor(ScanCursor place) {
 
     private static final String FORM = "1.";
     private static final int CHARS_MAX = FORM.length() + (InstanceId.BYTES_MAX + 16) * 4 / 3;
 
-    /** @throws InvalidArgument with field {@code cursor} where no node has made the text */
+    /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
     static RegistrationsCursor parse(String text) {
         if (!text.startsWith(FORM) || text.length() > CHARS_MAX) {
             throw unknown();
@@ -41,10 +41,10 @@ record RegistrationsCursor(ScanCursor place) {
     }
 
     private static InvalidArgument unknown() {
-        return new InvalidArgument("cursor", "not the nextCursor of any page");
+        return new InvalidArgument("cursor", "must be the nextCursor of a previous page");
     }
 
-    /** The form in which callers carry it. */
+    /** Encodes the cursor for clients. */
     String text() {
         String text = place.bucket() + place.after().map(id -> " " + id).orElse("");
         return FORM + Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));

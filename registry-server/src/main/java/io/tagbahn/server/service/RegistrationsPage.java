@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of all registrations, in an order that all nodes share.
+ * A page of registrations, in an order that is the same on all nodes.
  *
- * @param nextCursor absent on the last page; a page may be short, or empty, and not be the last
- * @param degraded true where some may be missing or stale
+ * @param nextCursor empty on the last page; other pages may be short or even empty
+ * @param degraded true if registrations may be missing or stale
  */
 public record RegistrationsPage(List<RegistrationView> registrations, Optional<String> nextCursor, boolean degraded) {
 

@@ -18,16 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * The front door of a node for registrations as a whole, with their tags, leases and statuses, beside
- * {@link RegistryService}, through which every call is admitted.
- */
+/** Reads complete registrations, including their tags, leases and statuses. */
 public final class RegistrationsService {
 
-    /** Registrations on one page, and how many there are where a query says nothing. */
+    /** The maximum and default page size. */
     public static final int REGISTRATIONS_PER_PAGE_MAX = 1_000;
 
-    /** Where a limited caller may see none of those that were read, so many times as many are read next. */
+    /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
 
     private final RequestGuard gate;
@@ -39,11 +36,11 @@ public final class RegistrationsService {
     }
 
     /**
-     * A page of all registrations in the cluster, up or not, in an order of their own that all nodes share. Registrations
-     * that come and go while the pages are read may be missing; those that stay are told exactly once.
+     * Returns a page of the cluster's registrations, whatever their status. The order is the same on all nodes. A
+     * registration added or removed during the listing may be missing; every other one appears exactly once.
      *
-     * @param cursor the {@code nextCursor} of the page before
-     * @param limit most of them on the page
+     * @param cursor the {@code nextCursor} of the previous page
+     * @param limit the maximum page size
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<RegistrationsPage> registrations(
@@ -51,7 +48,8 @@ public final class RegistrationsService {
         return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
             int most = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
             if (most < 1 || most > REGISTRATIONS_PER_PAGE_MAX) {
-                throw new InvalidArgument("limit", most + " is not within 1.." + REGISTRATIONS_PER_PAGE_MAX);
+                throw new InvalidArgument(
+                        "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + most);
             }
             ScanCursor from =
                     cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(ScanCursor.START);
@@ -59,7 +57,7 @@ public final class RegistrationsService {
         });
     }
 
-    /** A cursor can be read: it names no instance that its caller may not see. */
+    /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
     private CompletionStage<RegistrationsPage> page(
             Principal caller, ScanCursor from, int most, int read, boolean degradedSoFar, long deadlineNanos) {
         return cluster.get().records(from, read, deadlineNanos).thenCompose(found -> {
@@ -93,7 +91,7 @@ public final class RegistrationsService {
     }
 
     /**
-     * The registration of an instance, up or not.
+     * Returns an instance's registration, whatever its status.
      *
      * @return fails with {@link NotFound}
      */
@@ -113,7 +111,7 @@ public final class RegistrationsService {
         return RegistrationView.of(record, tag -> gate.mayRead(caller, tag));
     }
 
-    /** An instance is seen by whoever may read its name or one of its tags. */
+    /** An instance is visible if the caller may read its service name or one of its tags. */
     private boolean maySee(Principal caller, Change.RecordCopy record) {
         return caller.isUnlimited() || record.entries().stream().anyMatch(entry -> gate.mayRead(caller, entry));
     }

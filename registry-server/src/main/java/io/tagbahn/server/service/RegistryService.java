@@ -12,10 +12,8 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
@@ -46,18 +44,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The front door of a node: every question and every change comes through here, whatever protocol it came by.
+ * Registers, renews and deregisters instances, and reports the status of the node and the cluster.
  *
- * <p>Nothing blocks. Reads are answered on the caller's thread, writes complete on the thread that owns the data. Stages
- * fail with a {@link RegistryException}: {@link NotReady} from all methods while the node isn't, and
- * {@link Overloaded} where the deadline of the call has passed; nothing is changed then.
+ * <p>No method blocks. Reads run on the calling thread; writes complete on the thread that owns the data. Stages fail
+ * with a {@link io.tagbahn.model.RegistryException}: {@link NotReady} while the node is starting or stopping, and
+ * {@link io.tagbahn.model.Overloaded} if the deadline has passed. Nothing is changed in either case.
  */
 public final class RegistryService {
 
-    /** Warnings in one answer; a list of tags that are all suspicious is told from its beginning. */
+    /** The maximum number of warnings in a response. Later ones are dropped. */
     static final int WARNINGS_MAX = 100;
 
-    /** Tags of one registration that are looked at in the light of the ontologies. */
+    /** The maximum number of tags per registration that are checked against the ontologies. */
     static final int TAGS_LOOKED_AT_MAX = 1_000;
 
     static final int REASON_BYTES_MAX = 1024;
@@ -93,9 +91,9 @@ public final class RegistryService {
     // ------------------------------------------------------------ writes
 
     /**
-     * Registers an instance under its name and tags.
+     * Registers an instance under its service name and tags.
      *
-     * @return fails with {@link InvalidArgument}, {@link StaleGeneration}, {@link NotFound}
+     * @return fails with {@link InvalidArgument}, {@link StaleGeneration} or {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
         Permission demand = request.mode() == RegisterMode.REPLACE
@@ -110,7 +108,7 @@ public final class RegistryService {
                                         Permissions.leave(record.instance(), record.entries(), request.tags())));
                         return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
                     });
-            // Looked for while others are at work.
+            // Computed while the write is in flight.
             List<TagWarning> warnings = warnings(request.tags());
             return done.thenApply(written -> new LeaseGrant(
                     request.instance().id(),
@@ -154,37 +152,42 @@ public final class RegistryService {
             if (leases.size() > limits.leasesPerHeartbeatMax()) {
                 throw new InvalidArgument(
                         "leases",
-                        leases.size() + " leases; at most " + limits.leasesPerHeartbeatMax()
-                                + " in one call: send several");
+                        "must contain at most " + limits.leasesPerHeartbeatMax() + " leases, got " + leases.size()
+                                + "; split them across several calls");
             }
             return cluster.get().coordinator().heartbeat(leases, deadlineNanos);
         });
     }
 
     /**
-     * Takes an instance out; done also where there is none.
+     * Deregisters an instance. Succeeds if the instance is not registered.
      *
-     * @return fails with {@link StaleGeneration}, {@link InvalidArgument}
+     * @return fails with {@link StaleGeneration} or {@link InvalidArgument}
      */
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
         CompletionStage<Void> done = gate.write(
                 context,
                 Permissions.DEREGISTER,
                 (deadlineNanos, caller) -> touching(caller, lease.instanceId(), deadlineNanos, known -> {
-                    // Whoever may touch some instances only can't keep others from registering later.
+                    // A limited token must not leave a tombstone that blocks later registrations by others.
                     boolean ahead = !caller.isUnlimited() && lease.generation() > gate.epochMillis();
                     return known.isEmpty() && (ahead || Permissions.isForeign(caller, lease.instanceId()))
                             ? CompletableFuture.completedFuture(null)
                             : cluster.get().coordinator().deregister(lease, deadlineNanos);
                 }));
-        // A service that takes its leave names the generation that it holds.
+        // Audit only operator actions: a service that deregisters itself passes its generation.
         return lease.generation() == 0 || gate.isOfOperator(context)
                 ? gate.audited(
                         "deregister", Map.of("instance", lease.instanceId().value()), context, done)
                 : done;
     }
 
-    /** Goes on with a change where what is registered under the id, if anything, is within the caller's limits. */
+    /**
+     * Runs a change after checking that the existing registration, if any, is within the token's limits.
+     *
+     * <p>The coordinator reads the registration first. A check on the home would close a race, but older nodes would
+     * silently skip it, and the winner of the race could have registered the id first anyway.
+     */
     private <T> CompletionStage<T> touching(
             Principal caller,
             InstanceId id,
@@ -200,22 +203,23 @@ public final class RegistryService {
     }
 
     /**
-     * Keeps an operator's word on an instance.
+     * Overrides an instance's status.
      *
-     * @return fails with {@link NotFound}, {@link InvalidArgument}
+     * @return fails with {@link NotFound} or {@link InvalidArgument}
      */
     public CompletionStage<Void> setStatus(
             InstanceId id, InstanceStatus status, Optional<String> reason, CallContext context) {
         CompletionStage<Void> done = gate.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
                     String text = reason.orElse("");
                     if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
-                        throw new InvalidArgument("reason", "longer than " + REASON_BYTES_MAX + " bytes of UTF-8");
+                        throw new InvalidArgument("reason", "must be at most " + REASON_BYTES_MAX + " bytes of UTF-8");
                     }
                     if (text.chars().anyMatch(Character::isISOControl)) {
-                        throw new InvalidArgument("reason", "holds a control character");
+                        throw new InvalidArgument("reason", "must not contain control characters");
                     }
                     return touching(caller, id, deadlineNanos, known -> {
-                        // A word outlives its instance, and nothing tells then whose that was.
+                        // An override outlives its instance, and without the instance the token's limits cannot be
+                        // checked.
                         if (known.isEmpty() && !caller.isUnlimited()) {
                             throw new NotFound("instance " + id + " is not registered");
                         }
@@ -230,14 +234,14 @@ public final class RegistryService {
         return gate.audited("setStatus", what, context, done);
     }
 
-    /** How many words of operators came by this node: who holds a copy from before the last one reads again. */
+    /** Counts the status overrides requested through this node. A cached snapshot is stale once this changes. */
     public long operatorWords() {
         return operatorWords.get();
     }
 
     // ------------------------------------------------------------ cluster and node status
 
-    /** All nodes that this one knows of. */
+    /** Returns the members that this node knows of. */
     public CompletionStage<List<Member>> members(CallContext context) {
         return gate.read(
                 context,
@@ -246,9 +250,9 @@ public final class RegistryService {
     }
 
     /**
-     * The ids of the nodes that own a tag, first owner first.
+     * Returns the ids of the nodes that own a tag, primary first.
      *
-     * @return fails with {@link InvalidArgument} where the tag is not one
+     * @return fails with {@link InvalidArgument} if the tag is malformed
      */
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
         return gate.read(
@@ -261,7 +265,7 @@ public final class RegistryService {
         return CompletableFuture.completedFuture(value);
     }
 
-    /** What the node says of itself, at once and in every phase. */
+    /** Returns the node's status. Works in every phase. */
     public NodeStatus status() {
         boolean up = gate.isOpen();
         return new NodeStatus(
@@ -275,14 +279,14 @@ public final class RegistryService {
                 Duration.ofNanos(ticker.getAsLong() - node.startedNanos()));
     }
 
-    /** The same to others: counts are withheld, as -1, from callers that may not read. */
+    /** Returns the node's status for a remote caller. Counts are -1 if the caller lacks the read scope. */
     public NodeStatus status(CallContext context) {
         NodeStatus status = status();
         boolean reads;
         try {
             reads = gate.caller(context).has(Scope.READ);
         } catch (Unauthorized | NotReady e) {
-            reads = false; // a node says in every state and to everybody whether it is ready
+            reads = false; // readiness is reported to every caller, in every phase
         }
         return reads
                 ? status

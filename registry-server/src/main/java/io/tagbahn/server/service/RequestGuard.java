@@ -23,8 +23,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What every call goes through first, whatever it asks for: whether the node answers by now, who calls and may he do
- * so, and by when all has to be over.
+ * The checks that every request passes first: the node's phase, authentication, authorization and the deadline. Also
+ * writes the audit log. Thread-safe.
+ *
+ * <p>Authorization happens here for all protocols. An edge only forwards the token's text.
  */
 public final class RequestGuard {
 
@@ -41,9 +43,9 @@ public final class RequestGuard {
     private volatile Audit audit = Audit.NONE;
 
     /**
-     * @param access decides who may do what
-     * @param closure of the ontologies, for those who may do something under a concept only
-     * @param node the id of this one
+     * @param access authenticates tokens
+     * @param closure the current closure, for tokens limited to a concept
+     * @param node this node's id
      */
     public RequestGuard(Access access, Supplier<Closure> closure, String node, LongSupplier ticker) {
         this.access = access;
@@ -56,7 +58,7 @@ public final class RequestGuard {
         CompletionStage<T> start(long deadlineNanos);
     }
 
-    /** A call to which it matters who makes it. */
+    /** A request that needs the authenticated caller. */
     interface CallBy<T> {
         CompletionStage<T> start(long deadlineNanos, Principal caller);
     }
@@ -73,12 +75,12 @@ public final class RequestGuard {
         audit = newAudit;
     }
 
-    /** Calls that were not allowed. */
+    /** Returns the counters of unauthorized requests. */
     public Denials denials() {
         return denials;
     }
 
-    // ------------------------------------------------------------ calls that begin
+    // ------------------------------------------------------------ starting requests
 
     <T> CompletionStage<T> read(CallContext context, Permission demand, Call<T> call) {
         return admitted(context, demand, READ_DEADLINE_DEFAULT, call);
@@ -93,14 +95,15 @@ public final class RequestGuard {
     }
 
     /**
-     * Begins a call that may be made now, by its caller. Everything that any edge asks for comes through here.
+     * Checks the phase, the permission and the deadline, then starts the request.
      *
-     * @param usual how long the call may take where it doesn't say
+     * @param usual the timeout to use if the request has no deadline
      */
     <T> CompletionStage<T> admitted(CallContext context, Permission demand, Duration usual, CallBy<T> call) {
         try {
             checkPhase();
-            // Before the deadline: who may not call is told so, and written down as such, however late he says he is.
+            // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit
+            // log.
             Principal caller = caller(context, demand);
             if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
                 throw late();
@@ -114,12 +117,12 @@ public final class RequestGuard {
     private void checkPhase() {
         switch (phase) {
             case READY -> {}
-            case STARTING -> throw new NotReady("the node is starting", Optional.of(NOT_READY_RETRY));
-            case STOPPING -> throw new NotReady("the node is stopping: ask another", Optional.empty());
+            case STARTING -> throw new NotReady("node is starting", Optional.of(NOT_READY_RETRY));
+            case STOPPING -> throw new NotReady("node is stopping; retry on another node", Optional.empty());
         }
     }
 
-    /** @throws Overloaded where the deadline of a call that has not begun to change anything has passed */
+    /** @throws Overloaded if the deadline has passed; call this only before the request has changed anything */
     void checkTime(long deadlineNanos) {
         if (deadlineNanos - ticker.getAsLong() <= 0) {
             throw late();
@@ -127,22 +130,22 @@ public final class RequestGuard {
     }
 
     private static Overloaded late() {
-        return new Overloaded("the deadline of the call has passed; nothing was done", Signal.STOP, Optional.empty());
+        return new Overloaded("deadline exceeded; the request was not executed", Signal.STOP, Optional.empty());
     }
 
-    /** Bounded, so that a deadline centuries away doesn't wrap round. */
+    /** Caps the timeout at one day, so that a huge deadline cannot overflow. */
     private static long nanos(Duration remaining) {
         return remaining.compareTo(Duration.ofDays(1)) > 0 ? Duration.ofDays(1).toNanos() : remaining.toNanos();
     }
 
-    // ------------------------------------------------------------ who calls
+    // ------------------------------------------------------------ authorization
 
-    /** @throws Unauthorized where the token of the call is none that holds */
+    /** @throws Unauthorized if the token is invalid */
     Principal caller(CallContext context) {
         return access.caller(context.token());
     }
 
-    /** @throws Unauthorized where the caller may not do what is demanded */
+    /** @throws Unauthorized if the caller lacks the permission */
     Principal caller(CallContext context, Permission demand) {
         return counted(() -> {
             Principal caller = access.caller(context.token());
@@ -169,7 +172,7 @@ public final class RequestGuard {
         caller(context, Permissions.ANY_TOKEN);
     }
 
-    /** Once more, for a call that has waited: its token may have been revoked meanwhile. */
+    /** Authenticates again after a long poll, because the token may have been revoked in the meantime. */
     void recheck(Principal caller) {
         counted(() -> {
             access.recheck(caller);
@@ -177,7 +180,7 @@ public final class RequestGuard {
         });
     }
 
-    /** What a call asks of its caller besides, once it is known what it is about. */
+    /** Checks a further permission that depends on data read during the request. */
     void check(Principal caller, Permission demand) {
         counted(() -> {
             demand.check(caller, closure);
@@ -185,12 +188,12 @@ public final class RequestGuard {
         });
     }
 
-    /** Whether a caller may see an entry in a list. */
+    /** Returns true if the caller may see the entry in a listing. */
     boolean mayRead(Principal caller, String entry) {
         return Permissions.mayRead(caller, entry, closure);
     }
 
-    /** Has a check counted where it refuses the caller. */
+    /** Runs a check and counts it if it denies the caller. */
     private Principal counted(Supplier<Principal> check) {
         try {
             return check.get();
@@ -200,14 +203,14 @@ public final class RequestGuard {
         }
     }
 
-    /** The time by the clock that tokens are judged by. */
+    /** Returns the time of the clock used for token expiry. */
     long epochMillis() {
         return access.epochMillis();
     }
 
-    // ------------------------------------------------------------ what operators did
+    // ------------------------------------------------------------ audit
 
-    /** Has it written down how something ends that is an operator's business. */
+    /** Writes the outcome of an operator action to the audit log when it completes. */
     <T> CompletionStage<T> audited(
             String operation, Map<String, String> what, CallContext context, CompletionStage<T> done) {
         return done.whenComplete((result, error) -> audit.note(new AuditEntry(
@@ -223,12 +226,12 @@ public final class RequestGuard {
                         .map(told -> String.valueOf(Futures.cause(told).getMessage())))));
     }
 
-    /** Whether a call shows a token that holds and may operate. */
+    /** Returns true if the request has a valid token with the operate scope. */
     boolean isOfOperator(CallContext context) {
         try {
             return caller(context).isOperator();
         } catch (Unauthorized | NotReady e) {
-            return false; // the call is refused for that
+            return false; // the request itself fails for the same reason
         }
     }
 }

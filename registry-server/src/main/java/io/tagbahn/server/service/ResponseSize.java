@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-/** Adds up what an answer takes, before it is made. */
+/** Estimates the size of a response before it is encoded. */
 final class ResponseSize {
 
     private final int bytesMax;
     private long bytes;
 
-    /** @param bytesMax bytes of the longest answer that is sent */
+    /** @param bytesMax the response size limit */
     ResponseSize(int bytesMax) {
         this.bytesMax = bytesMax;
     }

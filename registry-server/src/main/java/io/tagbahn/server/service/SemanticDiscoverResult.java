@@ -6,16 +6,16 @@ import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 
 /**
- * What a query by meaning has found.
+ * The result of a semantic query.
  *
- * @param found best first
- * @param ontologyVersion the set of ontologies that answered
- * @param degraded whether it may be incomplete or stale
- * @param diagnostics for people
+ * @param found the matches, best first
+ * @param ontologyVersion identifies the set of ontologies used
+ * @param degraded true if the result may be incomplete or stale
+ * @param diagnostics human-readable hints
  */
 public record SemanticDiscoverResult(
         List<Found> found, String ontologyVersion, boolean degraded, List<String> diagnostics) {
 
-    /** A tag that answers, and who carries it: the nearest first, where a place was named. */
+    /** A matching tag and its instances, nearest first if the query gave a locality. */
     public record Found(Match match, List<InstanceView> peers) {}
 }

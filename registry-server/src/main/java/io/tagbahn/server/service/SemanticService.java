@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The front door of a node for what tags mean, beside {@link RegistryService}, through which every call is admitted. */
+/** Runs semantic queries. */
 public final class SemanticService {
 
     private final RequestGuard gate;
@@ -30,9 +30,9 @@ public final class SemanticService {
     }
 
     /**
-     * The tags that answer a query by meaning, and the instances that may be called.
+     * Returns the tags that match a query, with their live instances.
      *
-     * @param near the instances nearest to this place come first
+     * @param near sorts instances by distance from this locality
      */
     public CompletionStage<SemanticDiscoverResult> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
@@ -46,7 +46,7 @@ public final class SemanticService {
                         .thenApply(found -> ordered(found, near, gate, caller)));
     }
 
-    /** What the ontologies in force on this node come to, for those who may read everything. */
+    /** Returns this node's current closure. Requires a token that may read all entries. */
     public CompletionStage<Closure> closure(CallContext context) {
         return gate.read(
                 context,
@@ -55,7 +55,10 @@ public final class SemanticService {
                         CompletableFuture.completedFuture(inference.get().closure()));
     }
 
-    /** What the caller may read of it: a broader tag that matches may be outside of its limits. */
+    /**
+     * Sorts instances by distance and drops matches that the caller may not read: a broader tag can be outside the
+     * token's limits.
+     */
     static SemanticDiscoverResult ordered(
             SemanticLookupResult found, Optional<Locality> near, RequestGuard gate, Principal caller) {
         List<SemanticDiscoverResult.Found> matches =
@@ -72,7 +75,7 @@ public final class SemanticService {
             }
             matches.add(new SemanticDiscoverResult.Found(each.match(), peers));
         }
-        // They name tags that nearly match, wherever those lie.
+        // Diagnostics name near misses, which may be outside the token's limits.
         List<String> diagnostics = caller.isUnlimited() ? found.diagnostics() : List.of();
         return new SemanticDiscoverResult(matches, found.ontologyVersion(), found.degraded(), diagnostics);
     }

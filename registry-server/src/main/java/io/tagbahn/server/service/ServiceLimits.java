@@ -2,16 +2,16 @@
 package io.tagbahn.server.service;
 
 /**
- * How much one call may ask for; past a limit it is refused, and the error names the limit.
+ * Per-request limits. A request that exceeds one fails with an error that states the limit.
  *
- * @param tagsPerQueryMax tags in one tagDiscover
- * @param leasesPerHeartbeatMax leases in one heartbeat
- * @param namesPerPageMax entries on one page of serviceNames, and how many there are where a query says nothing
- * @param answerBytesMax bytes of an answer, without its envelope
+ * @param tagsPerQueryMax tags per {@code tagDiscover}
+ * @param leasesPerHeartbeatMax leases per heartbeat
+ * @param namesPerPageMax the maximum and default page size of {@code serviceNames}
+ * @param answerBytesMax bytes per response, excluding the envelope
  */
 public record ServiceLimits(int tagsPerQueryMax, int leasesPerHeartbeatMax, int namesPerPageMax, int answerBytesMax) {
 
-    /** The smallest {@code answerBytesMax}: one entry has to fit. */
+    /** The minimum of {@code answerBytesMax}: one entry must fit. */
     public static final int ANSWER_BYTES_LEAST = 32 * 1024;
 
     public ServiceLimits {

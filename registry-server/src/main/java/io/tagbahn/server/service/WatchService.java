@@ -29,16 +29,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The front door of a node for those who follow changes, beside {@link RegistryService}, which admits every call. */
+/** Serves long polls: watches on tags and semantic queries, and the catalog of entries. */
 public final class WatchService {
 
-    /** The longest wait for a change. */
+    /** The maximum duration of a long poll. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     private static final Duration WATCH_WAIT_DEFAULT = Duration.ofSeconds(30);
-    /** What a call that waits has besides its wait. */
+    /** Added to the wait to get the default deadline of a long poll. */
     private static final Duration BESIDES = Duration.ofSeconds(5);
-    /** Part of the deadline that is left to the way back. */
+    /** The part of the deadline reserved for sending the response. */
     private static final Duration WAY_BACK = Duration.ofMillis(50);
 
     private static final int TEXT_BYTES = 8;
@@ -64,19 +64,19 @@ public final class WatchService {
     }
 
     /**
-     * What a reader is told.
+     * The result of a watch. Both results are empty if nothing changed.
      *
-     * @param tags the answer to a question for tags, under the spelling of the question
-     * @param meant the answer to a question by meaning
+     * @param tags the result of a tag watch, keyed by the spelling used in the request
+     * @param meant the result of a semantic watch
      */
     public record Told(String token, Optional<PeersByTag> tags, Optional<SemanticDiscoverResult> meant) {}
 
     // ------------------------------------------------------------ watches
 
     /**
-     * Who is found under tags, as soon as that is not what the reader has.
+     * Waits until the instances of the tags differ from the state that the token identifies.
      *
-     * @return fails with {@link InvalidArgument} where one is no tag
+     * @return fails with {@link InvalidArgument} if a tag is malformed
      */
     public CompletionStage<Told> watchTags(
             List<String> tags, Optional<String> token, Optional<Duration> wait, CallContext context) {
@@ -86,7 +86,7 @@ public final class WatchService {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "target.serviceTags",
-                        tags.size() + " tags; 1.." + limits.tagsPerQueryMax() + " in one call are allowed");
+                        "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
             Map<String, String> entryOf = new LinkedHashMap<>();
             for (int i = 0; i < tags.size(); i++) {
@@ -117,7 +117,7 @@ public final class WatchService {
 
     private PeersByTag byTag(Map<String, String> entryOf, WatchAnswer answer) {
         if (!(answer instanceof WatchAnswer.Found found)) {
-            throw new IllegalArgumentException("no answer for tags: " + answer);
+            throw new IllegalArgumentException("unexpected result for a tag watch: " + answer);
         }
         Map<String, List<InstanceView>> peers = new LinkedHashMap<>();
         long bytes = 0;
@@ -135,13 +135,13 @@ public final class WatchService {
         if (bytes > limits.answerBytesMax()) {
             throw new InvalidArgument(
                     "target.serviceTags",
-                    "the answer would be longer than " + limits.answerBytesMax()
-                            + " bytes, which is the most that this node sends: watch fewer tags in one call");
+                    "response would exceed this node's limit of " + limits.answerBytesMax()
+                            + " bytes; watch fewer tags per call");
         }
         return new PeersByTag(peers, found.degraded());
     }
 
-    /** Who is found by meaning, as soon as that is not what the reader has. */
+    /** Waits until the result of a semantic query differs from the state that the token identifies. */
     public CompletionStage<Told> watchMeaning(
             MatchQuery query,
             Optional<Locality> near,
@@ -172,39 +172,43 @@ public final class WatchService {
         if (answer instanceof WatchAnswer.Matched matched) {
             return SemanticService.ordered(matched.found(), near, gate, caller);
         }
-        throw new IllegalArgumentException("no answer by meaning: " + answer);
+        throw new IllegalArgumentException("unexpected result for a semantic watch: " + answer);
     }
 
     private static Duration wait(Optional<Duration> asked, Duration usual) {
         Duration wait = asked.orElse(usual);
         if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
-            throw new InvalidArgument("waitMillis", wait.toMillis() + " is not within 0.." + WAIT_MAX.toMillis());
+            throw new InvalidArgument(
+                    "waitMillis", "must be between 0 and " + WAIT_MAX.toMillis() + ", got " + wait.toMillis());
         }
         return wait;
     }
 
-    /** Not beyond the deadline: an answer without a change has to arrive as well. */
+    /** Shortens the wait so that a "no change" response still arrives before the deadline. */
     private Duration left(Duration wait, long deadlineNanos) {
         Duration left = Duration.ofNanos(deadlineNanos - ticker.getAsLong()).minus(WAY_BACK);
         Duration least = left.isNegative() ? Duration.ZERO : left;
         return wait.compareTo(least) < 0 ? wait : least;
     }
 
-    // ------------------------------------------------------------ catalogue
+    // ------------------------------------------------------------ catalog
 
     /**
-     * All entries in pages, then what happens to them.
+     * Returns all entries page by page, and then additions and removals.
      *
-     * @param token of the page before; one that is not known begins anew
+     * <p>Limited tokens are denied instead of getting a filtered catalog: clients maintain it incrementally, and the
+     * tags under a concept change with the ontologies.
+     *
+     * @param token the token of the previous page; an unknown token restarts the snapshot
      */
     public CompletionStage<CatalogPage> catalog(
             Optional<String> token, OptionalInt limit, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, Duration.ZERO);
         int most = limit.orElse(limits.namesPerPageMax());
         if (most < 1 || most > limits.namesPerPageMax()) {
-            throw new InvalidArgument("limit", most + " is not within 1.." + limits.namesPerPageMax());
+            throw new InvalidArgument("limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + most);
         }
-        Permission demand = Permissions.readAll("the catalogue");
+        Permission demand = Permissions.readAll("the catalog");
         return gate.admitted(context, demand, time.plus(BESIDES), (deadlineNanos, caller) -> {
             Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
             if (known.isEmpty()) {
@@ -228,7 +232,7 @@ public final class WatchService {
                         .thenApply(page -> told(position, page.orElseThrow(CatalogReader::incomplete), true)));
     }
 
-    /** The next page of a copy that is being read; where nodes have joined or left since its first one, that of a new one. */
+    /** Returns the next page of the snapshot, or restarts it if nodes have joined or left since its first page. */
     private CompletionStage<CatalogPage> page(
             CatalogReader.Position position, Optional<String> after, int limit, long deadlineNanos) {
         return cluster.get()
@@ -252,7 +256,7 @@ public final class WatchService {
             bytes += Utf8.length(entries.get(i));
             bytes += TEXT_BYTES;
             if (bytes > limits.answerBytesMax() - 4L * Tag.BYTES_MAX) {
-                return entries.subList(0, Math.max(1, i)); // what is alone always fits
+                return entries.subList(0, Math.max(1, i)); // a single entry always fits
             }
         }
         return entries;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The front door of a node: what it answers, whatever protocol the question came by. */
+/**
+ * The node's operations, independent of protocol. Every request passes {@link RequestGuard} for authorization and its
+ * deadline.
+ */
 @NullMarked
 package io.tagbahn.server.service;
 

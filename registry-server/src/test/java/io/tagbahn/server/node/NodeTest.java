@@ -195,7 +195,7 @@ class NodeTest {
 
         assertThat(caller.tagDiscover("a", "b", "c")).containsOnlyKeys("a", "b");
         assertThat(refusedArgument(() -> caller.tagDiscover("a", "b", "c", "d")))
-                .hasMessageContaining("1..3")
+                .hasMessageContaining("between 1 and 3")
                 .extracting(InvalidArgument::field)
                 .isEqualTo("serviceTags");
         assertThat(caller.heartbeat(new LeaseRef("x", 1), new LeaseRef("y", 1)).getUnknown())

@@ -15,10 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of events to one reader, in the form of the HTML standard (section 9.2, server-sent events).
+ * A stream of server-sent events (HTML standard, section 9.2) to one client. Confined to the connection's event loop.
  *
- * <p>The next event is asked for when the reader has taken the one before: a slow reader misses what comes and goes
- * meanwhile, and costs no more memory than one event. Belongs to the loop of its connection.
+ * <p>The next event is requested only when the channel is writable. A slow client therefore skips intermediate states,
+ * and holds at most one event in memory.
  */
 final class EventStream implements StreamGroups.Waiter {
 
@@ -29,20 +29,20 @@ final class EventStream implements StreamGroups.Waiter {
     private final SharedEvents shared;
     private final StreamGroups waits;
     private final Sink sink;
-    /** The token of the last event, while the reader has not taken enough for another. */
+    /** The token of the last event, while the stream is paused by backpressure. */
     private @Nullable String heldAt;
 
     private boolean ended;
 
-    /** Where a stream goes. */
+    /** The destination of a stream. */
     interface Sink {
         void send(ByteBuf bytes, boolean isEvent);
 
-        /** Nothing more comes. */
+        /** Ends the response. */
         void end();
     }
 
-    /** @param waits of the loop of the channel */
+    /** @param waits the stream groups of the channel's event loop */
     EventStream(Channel channel, Events events, SharedEvents shared, StreamGroups waits, Sink sink) {
         this.channel = channel;
         this.events = events;
@@ -51,14 +51,14 @@ final class EventStream implements StreamGroups.Waiter {
         this.sink = sink;
     }
 
-    /** Sends the first event, which was asked for already, and goes on. */
+    /** Sends the first event, which has already been fetched, and waits for the next. */
     void begin(Event first) {
         if (arrived(first)) {
             waits.add(events, first.token(), this);
         }
     }
 
-    /** Goes on if it has waited for its reader, who has taken enough. */
+    /** Resumes the stream if it was paused by backpressure. */
     void goOn() {
         if (!ended && heldAt != null) {
             waits.add(events, heldAt, this);
@@ -72,7 +72,7 @@ final class EventStream implements StreamGroups.Waiter {
         ByteBuf bytes;
         try {
             bytes = data.isPresent() ? shared.bytes(event, data.get()) : Unpooled.wrappedBuffer(COMMENT);
-        } catch (RuntimeException | Error e) { // else the stream would go on without this event
+        } catch (RuntimeException | Error e) { // end the stream instead of silently skipping this event
             failed(e);
             return false;
         }
@@ -101,7 +101,7 @@ final class EventStream implements StreamGroups.Waiter {
         end();
     }
 
-    /** Ends it in order; the reader may come back with its last token, here or elsewhere. */
+    /** Ends the stream cleanly. The client can resume with its last token on any node. */
     void end() {
         if (!ended) {
             abandon();
@@ -109,7 +109,7 @@ final class EventStream implements StreamGroups.Waiter {
         }
     }
 
-    /** The reader is gone. */
+    /** Stops the stream without writing, because the client has disconnected. */
     void abandon() {
         ended = true;
         waits.remove(this);

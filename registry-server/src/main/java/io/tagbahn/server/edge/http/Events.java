@@ -6,38 +6,38 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Where the events of a stream come from: asked for the next one when the reader has taken the one before.
+ * The source of an event stream.
  *
- * @param question equal where streams may be told the same: what is asked for, and with which credentials
+ * @param question identifies the query and its credentials; streams with equal values can share events
  */
 public record Events(Object question, Source source) {
 
-    /** Answers a question. */
+    /** Fetches events by long polling. */
     @FunctionalInterface
     public interface Source {
         /**
-         * Waits for what comes behind a token.
+         * Waits for the event after a token.
          *
-         * @param token of the event before; that of the first one is the reader's, if it has any
-         * @param wait how long at most
-         * @return fails with {@link io.tagbahn.model.RegistryException} where the stream is at its end
+         * @param token the previous event's token; for the first event, the client's resume token if it sent one
+         * @param wait the maximum wait
+         * @return fails with {@link io.tagbahn.model.RegistryException} to end the stream
          */
         CompletionStage<Event> next(Optional<String> token, Duration wait);
     }
 
     /**
-     * What has come.
+     * The result of one poll.
      *
-     * @param token to go on with
-     * @param data absent where nothing has happened
+     * @param token resumes after this event
+     * @param data empty if nothing changed
      */
     public record Event(String token, Optional<Data> data) {}
 
     /**
-     * What an event tells.
+     * The payload of an event.
      *
-     * @param told equal where what is written is the same
-     * @param part writes it
+     * @param told the cache key; equal keys must produce the same JSON
+     * @param part writes the JSON
      */
     public record Data(Object told, Json.Part part) {}
 }

@@ -29,15 +29,15 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One request and what becomes of it: whether it is begun, what it leads to, how that is told. */
+/** One HTTP request: routing, admission, execution and the mapping of its outcome to a response. */
 final class Exchange {
 
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
-    /** Of a body whose sender has not shown a token yet: all connections together hold little memory so. */
+    /** The largest body accepted before authentication, so that anonymous clients can tie up little memory. */
     private static final int UNKNOWN_BYTES_MAX = 4_096;
 
-    private static final String WHY = "more calls come than this node can answer; nothing was done";
+    private static final String WHY = AdmissionController.OVERLOADED_MESSAGE;
 
     private final HttpShared shared;
     private final HttpRequest request;
@@ -52,7 +52,7 @@ final class Exchange {
     private Criticality waitsAs = Criticality.NORMAL;
     private long begunNanos;
 
-    /** What an operation has come to. */
+    /** The outcome of a request. */
     sealed interface Outcome {
         record Done(HttpReply.Whole reply) implements Outcome {}
 
@@ -72,49 +72,48 @@ final class Exchange {
         return request.method().equals(HttpMethod.HEAD);
     }
 
-    /** Whether the caller speaks HTTP/1.0. */
+    /** Returns true if the client uses HTTP/1.0. */
     boolean isOld() {
         return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     }
 
-    /** What a request is told that makes no sense. */
+    /** Returns the response to a request that could not be decoded. */
     WebResponse undecodable(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             return Problems.Problem.of(
                             414,
                             "target-too-long",
-                            "The first line is too long",
-                            "at most " + shared.limits.headBytesMax() + " bytes are taken")
+                            "Request line too long",
+                            "the limit is " + shared.limits.headBytesMax() + " bytes")
                     .response();
         } else if (cause instanceof TooLongHttpHeaderException) {
             return Problems.Problem.of(
                             431,
                             "headers-too-large",
-                            "The headers are too large",
-                            "at most " + shared.limits.headBytesMax() + " bytes are taken")
+                            "Request headers too large",
+                            "the limit is " + shared.limits.headBytesMax() + " bytes")
                     .response();
         }
         return badRequest(String.valueOf(cause.getMessage()));
     }
 
     private static WebResponse badRequest(String why) {
-        return Problems.Problem.of(400, "bad-request", "The request makes no sense", why)
-                .response();
+        return Problems.Problem.of(400, "bad-request", "Malformed request", why).response();
     }
 
     static Problems.Problem full() {
         return Problems.of(new Overloaded(
-                "bodies and answers that are on their way take all the memory there is for them",
+                "the memory limit for request and response bodies is reached; retry later",
                 Signal.RETRY_AFTER,
                 Optional.of(Duration.ofSeconds(1))));
     }
 
-    /** Present where the request is not to be begun. */
+    /** Returns the error response if the request was rejected. */
     Optional<WebResponse> refusal() {
         return refusal;
     }
 
-    /** Looks for where the request leads, and whether it is let in, by its head alone. */
+    /** Routes and admits the request, using only its request line and headers. */
     void open(Optional<AdmissionController.LoopDoor> loopDoor, long waitedNanos, long nowNanos) {
         door = loopDoor;
         try {
@@ -124,7 +123,7 @@ final class Exchange {
         }
     }
 
-    /** Refuses the request where its body has so many bytes and its sender may do nothing at all. */
+    /** Rejects the request if a body of this size requires authentication and the caller is not authenticated. */
     void expect(long bodyBytes) {
         if (bodyBytes > UNKNOWN_BYTES_MAX && !isKnown && refusal.isEmpty()) {
             try {
@@ -139,10 +138,10 @@ final class Exchange {
     private Optional<WebResponse> refused(long waitedNanos, long nowNanos) {
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !isOld())) {
-            return Optional.of(badRequest("a request has one Host header"));
+            return Optional.of(badRequest("the request must have exactly one Host header"));
         }
         if (request.protocolVersion().majorVersion() != 1) {
-            return Optional.of(Problems.Problem.of(505, "bad-version", "The version of HTTP is not spoken", "1.1 is")
+            return Optional.of(Problems.Problem.of(505, "bad-version", "HTTP version not supported", "use HTTP/1.1")
                     .response());
         }
         if (shared.isLocal && !hosts.isEmpty() && !isLocalName(hosts.get(0))) {
@@ -150,7 +149,7 @@ final class Exchange {
         }
         String expectation = request.headers().get(HttpHeaderNames.EXPECT);
         if (expectation != null && !HttpUtil.is100ContinueExpected(request)) {
-            return Optional.of(Problems.Problem.of(417, "expectation-failed", "The expectation is not met", expectation)
+            return Optional.of(Problems.Problem.of(417, "expectation-failed", "Expectation failed", expectation)
                     .response());
         }
         RequestTarget asked = RequestTarget.parse(request.uri());
@@ -173,11 +172,11 @@ final class Exchange {
     }
 
     /**
-     * Whether a Host header can only mean this machine. Behind a name of their own that leads to the loopback, pages in a
-     * browser would otherwise reach what listens there for this machine alone.
+     * Returns true if the Host header is localhost or an IP address. This prevents DNS rebinding, in which a web page
+     * reaches a loopback port through a name that its author controls.
      */
     private static boolean isLocalName(String host) {
-        // A colon within brackets belongs to the address.
+        // A colon inside brackets is part of an IPv6 address.
         int end = host.indexOf(':', Math.max(0, host.indexOf(']')));
         String name = (end < 0 ? host : host.substring(0, end)).toLowerCase(Locale.ROOT);
         return name.equals("localhost")
@@ -203,9 +202,7 @@ final class Exchange {
                         .response());
     }
 
-    /**
-     * Carries the request out; what comes of it is told once, on any thread.
-     */
+    /** Executes the request and calls back once with the outcome, on any thread. */
     void run(ByteBuffer body, BiConsumer<Exchange, Outcome> told) {
         begunNanos = shared.ticker.getAsLong();
         if (refusal.isPresent()) {
@@ -225,7 +222,7 @@ final class Exchange {
             ended.accept(this, new Outcome.Failed(e));
             return;
         } catch (RuntimeException | Error e) {
-            // For want of memory, perhaps: the request must not stay open for that.
+            // Includes OutOfMemoryError: the client must still get a response.
             ended.accept(this, new Outcome.Failed(e));
             return;
         }
@@ -240,7 +237,7 @@ final class Exchange {
     }
 
     private static Throwable nothing() {
-        return new NullPointerException("no outcome");
+        return new NullPointerException("handler returned no outcome");
     }
 
     private CompletionStage<? extends Outcome> begin(Router.Found.At at, ByteBuffer body) {
@@ -248,14 +245,14 @@ final class Exchange {
         CallContext told = Headers.context(headers);
         RequestTarget asked = target;
         if (asked == null) {
-            throw new IllegalArgumentException("a request without a target is not begun");
+            throw new IllegalArgumentException("request has no target");
         }
         CallContext context = at.route()
                 .kind()
                 .criticality()
                 .map(usual -> admitted(usual, told))
                 .orElse(told);
-        // Whoever changes something may have it written down where that came from.
+        // The audit log records the address of callers that change something.
         CallContext known =
                 request.method().equals(HttpMethod.GET) ? context : context.withFrom(AdmissionController.shown(peer));
         WebRequest web =
@@ -272,7 +269,7 @@ final class Exchange {
 
     private static CompletionStage<? extends Outcome> outcome(HttpReply reply, HttpCall call) {
         if (reply instanceof HttpReply.Stream streaming) {
-            // Asked for once without waiting: what is wrong with the question is told with a status of its own.
+            // Poll once without waiting, so that an invalid query gets an error status instead of an event stream.
             return streaming
                     .events()
                     .source()
@@ -282,7 +279,7 @@ final class Exchange {
         return CompletableFuture.completedFuture(new Outcome.Done((HttpReply.Whole) reply));
     }
 
-    /** The answer that tells of an outcome; on the loop of the connection. */
+    /** Renders an outcome as a response. Runs on the connection's event loop. */
     WebResponse written(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             try {
@@ -308,7 +305,7 @@ final class Exchange {
         return Problems.failed().response();
     }
 
-    /** The outcome has come; on the loop of the connection. */
+    /** Reports the request's latency to the concurrency limit. Runs on the connection's event loop. */
     void ended() {
         if (waits) {
             waits = false;
@@ -317,7 +314,7 @@ final class Exchange {
         }
     }
 
-    /** The caller is gone, and waits for nothing any more. */
+    /** Releases the request's concurrency slot after the client has disconnected. */
     void gone() {
         ended();
     }

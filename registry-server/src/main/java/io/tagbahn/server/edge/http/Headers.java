@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the headers of a request say of the call. */
+/** Reads the call context from request headers. */
 final class Headers {
 
     static final String DEADLINE = "tagbahn-deadline-millis";
@@ -25,7 +25,7 @@ final class Headers {
 
     private Headers() {}
 
-    /** By name in lower case; those that come several times are joined by commas. */
+    /** Returns the headers keyed by lower-case name. Repeated headers are joined by commas. */
     static Map<String, String> of(HttpHeaders headers) {
         Map<String, String> all = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : headers) {
@@ -34,7 +34,7 @@ final class Headers {
         return all;
     }
 
-    /** @throws InvalidArgument naming the header that is out of its range */
+    /** @throws InvalidArgument naming the invalid header */
     static CallContext context(Map<String, String> headers) {
         Optional<Duration> deadline = Optional.ofNullable(headers.get(DEADLINE))
                 .map(text -> Duration.ofMillis(HttpCall.number(DEADLINE, text)));
@@ -45,7 +45,7 @@ final class Headers {
                 .map(text -> HttpCall.number(ATTEMPT, text))
                 .orElse(0L);
         if (attempt > Integer.MAX_VALUE) {
-            throw new InvalidArgument(ATTEMPT, attempt + " is not within 0.." + Integer.MAX_VALUE);
+            throw new InvalidArgument(ATTEMPT, "must be between 0 and " + Integer.MAX_VALUE + ", got " + attempt);
         }
         Criticality criticality = criticality(headers);
         try {
@@ -71,7 +71,7 @@ final class Headers {
                         .substring(0, BEARER.length())
                         .toLowerCase(Locale.ROOT)
                         .equals(BEARER)) {
-            throw new InvalidArgument(AUTHORIZATION, "is not 'Bearer TOKEN'");
+            throw new InvalidArgument(AUTHORIZATION, "must have the form 'Bearer TOKEN'");
         }
         return authorization.substring(BEARER.length()).strip();
     }
@@ -83,7 +83,8 @@ final class Headers {
             case "normal" -> Criticality.NORMAL;
             case "critical" -> Criticality.CRITICAL;
             default ->
-                throw new InvalidArgument(CRITICALITY, "'" + text + "' is none of sheddable, normal and critical");
+                throw new InvalidArgument(
+                        CRITICALITY, "must be one of sheddable, normal, critical, got '" + text + "'");
         };
     }
 }

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A request that has found its route.
+ * A routed request, with typed access to its parameters. Accessors throw {@link InvalidArgument} for invalid values.
  *
- * @param names what stands in the path where the route has names, in their order
+ * @param names the values of the route's path variables, in order
  */
 public record HttpCall(WebRequest request, List<String> names) {
 
@@ -24,7 +24,7 @@ public record HttpCall(WebRequest request, List<String> names) {
         return request.context();
     }
 
-    /** The first name in the path. */
+    /** Returns the first path variable. */
     public String name() {
         return names.get(0);
     }
@@ -32,7 +32,7 @@ public record HttpCall(WebRequest request, List<String> names) {
     public Optional<String> parameter(String name) {
         List<String> values = parameters(name);
         if (values.size() > 1) {
-            throw new InvalidArgument(name, "given " + values.size() + " times; once is allowed");
+            throw new InvalidArgument(name, "must be given only once, got " + values.size() + " values");
         }
         return values.stream().findFirst();
     }
@@ -53,7 +53,7 @@ public record HttpCall(WebRequest request, List<String> names) {
         return switch (value.get()) {
             case "true", "" -> true;
             case "false" -> false;
-            default -> throw new InvalidArgument(name, "'" + value.get() + "' is neither true nor false");
+            default -> throw new InvalidArgument(name, "must be true or false, got '" + value.get() + "'");
         };
     }
 
@@ -64,12 +64,12 @@ public record HttpCall(WebRequest request, List<String> names) {
         }
         long number = number(name, text.get());
         if (number != (int) number) {
-            throw new InvalidArgument(name, number + " is out of the range of integers");
+            throw new InvalidArgument(name, "must fit in a 32-bit integer, got " + number);
         }
         return OptionalInt.of((int) number);
     }
 
-    /** 0 where it is absent. */
+    /** Returns a non-negative integer parameter, or 0 if it is absent. */
     public long number(String name) {
         return parameter(name).map(text -> number(name, text)).orElse(0L);
     }
@@ -85,12 +85,12 @@ public record HttpCall(WebRequest request, List<String> names) {
                 return Long.parseLong(text);
             }
         } catch (NumberFormatException e) {
-            throw new InvalidArgument(name, "'" + text + "' is too large");
+            throw new InvalidArgument(name, "must fit in a 64-bit integer, got '" + text + "'");
         }
-        throw new InvalidArgument(name, "'" + text + "' is no whole number, 0 or more");
+        throw new InvalidArgument(name, "must be a non-negative integer, got '" + text + "'");
     }
 
-    /** The place named by {@code near}: {@code zone=Z,node=N}, each part optional. */
+    /** Parses the {@code near} parameter: {@code region=R,zone=Z,node=N}, where each part is optional. */
     public Optional<Locality> near() {
         return parameter("near").map(text -> {
             Optional<String> node = Optional.empty();
@@ -104,7 +104,8 @@ public record HttpCall(WebRequest request, List<String> names) {
                     case "zone" -> zone = Optional.of(value);
                     case "region" -> region = Optional.of(value);
                     default ->
-                        throw new InvalidArgument("near", "'" + part + "' is none of node=N, zone=Z and region=R");
+                        throw new InvalidArgument(
+                                "near", "each part must be one of node=N, zone=Z, region=R, got '" + part + "'");
                 }
             }
             try {
@@ -115,26 +116,26 @@ public record HttpCall(WebRequest request, List<String> names) {
         });
     }
 
-    /** Whether the caller would rather have events than one answer. */
+    /** Returns true if the client accepts server-sent events. */
     public boolean wantsEvents() {
         return request.header("accept")
                 .filter(accept -> accept.toLowerCase(Locale.ROOT).contains(EVENTS))
                 .isPresent();
     }
 
-    /** Where the reader of a stream goes on: what a browser says when it comes back, or else the parameter. */
+    /** Returns the resume token: the Last-Event-ID header, which browsers send on reconnect, or else the parameter. */
     public Optional<String> token() {
         return request.header("last-event-id").or(() -> parameter("token")).filter(text -> !text.isEmpty());
     }
 
-    /** The type of the body, in lower case and without its parameters; empty where none is named. */
+    /** Returns the body's media type in lower case, without parameters. Empty if there is no Content-Type header. */
     public String contentType() {
         String type = request.header("content-type").orElse("");
         int end = type.indexOf(';');
         return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
     }
 
-    /** @throws UnsupportedBody where the body is not in JSON, or packed */
+    /** @throws UnsupportedBody if the body is not JSON or is compressed */
     public void wantJson() {
         if (!contentType().equals(Json.TYPE)) {
             throw new UnsupportedBody(contentType(), Json.TYPE);
@@ -142,18 +143,18 @@ public record HttpCall(WebRequest request, List<String> names) {
         Optional<String> encoding = request.header("content-encoding")
                 .filter(text -> !text.isEmpty() && !text.strip().equalsIgnoreCase("identity"));
         if (encoding.isPresent()) {
-            throw new UnsupportedBody(encoding.get(), "taken as an encoding here: send the body as it is");
+            throw new UnsupportedBody(encoding.get(), "an uncompressed body");
         }
     }
 
-    /** A body of a kind that the route doesn't take. */
+    /** Thrown if the route does not accept the body's media type or encoding. */
     static final class UnsupportedBody extends RuntimeException {
 
         private final String kind;
         private final String wanted;
 
         UnsupportedBody(String kind, String wanted) {
-            super(kind + " instead of " + wanted, null, false, false);
+            super("expected " + wanted + ", got " + kind, null, false, false);
             this.kind = kind;
             this.wanted = wanted;
         }
@@ -163,7 +164,7 @@ public record HttpCall(WebRequest request, List<String> names) {
         }
     }
 
-    /** Encodings that the answer may have. */
+    /** Returns true if the client accepts the given content encoding. */
     public boolean accepts(String encoding) {
         for (String each : request.header("accept-encoding").orElse("").split(",", -1)) {
             List<String> parts = new ArrayList<>(

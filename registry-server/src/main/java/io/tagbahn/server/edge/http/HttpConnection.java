@@ -37,33 +37,32 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of the HTTP port: a request in, an answer out, one after the other.
+ * One HTTP connection. Handles requests one at a time; pipelined requests wait undecoded.
  *
- * <p>Requests that are sent ahead wait undecoded. Everything runs on the event loop of the channel, except that what
- * is answered may come in from other threads.
+ * <p>Confined to the channel's event loop, except that outcomes may arrive from other threads.
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures are reported to the handlers, so the returned futures add nothing.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnection extends ChannelInboundHandlerAdapter {
 
-    /** Bytes of a refused body that are read for the sake of the connection; with more it is closed. */
+    /** Up to this many bytes of a rejected body are discarded to keep the connection. Beyond that it is closed. */
     private static final int DISCARDED_BYTES_MAX = 1 << 16;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private static final int CHUNK_BYTES = 1 << 15;
 
-    /** How long the other side may take to notice that nothing more is read. */
+    /** How long a closing connection stays open, so that the client can read the last response. */
     private static final long LINGER_NANOS = 1_000_000_000L;
 
     private enum State {
-        /** Between requests, or in the head of one. */
+        /** Between requests, or reading a request's headers. */
         HEAD,
         BODY,
-        /** A request has been read, and is answered. */
+        /** The request has been read and is being executed. */
         ANSWERING,
         STREAMING,
-        /** The last answer is on its way. */
+        /** The last response is being sent. */
         CLOSING
     }
 
@@ -76,13 +75,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable EventStream stream;
     private @Nullable CompositeByteBuf body;
     private int bodyBytes;
-    /** Counted as memory until the request is answered. */
+    /** Counted against the inbound memory limit until the response is written. */
     private int bytesHeld;
 
     private boolean keepAlive;
     private boolean reading;
     private boolean draining;
-    /** Whether bytes of the next head have come. */
+    /** True once the first byte of the next request has arrived. */
     private boolean begun;
 
     private long sinceNanos;
@@ -116,13 +115,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         at.fireUserEventTriggered(event);
     }
 
-    // ------------------------------------------------------------ in
+    // ------------------------------------------------------------ reading
 
     private void arrived(int bytes) {
         long nowNanos = shared.ticker.getAsLong();
         reading = true;
         if (decoder.isHeld()) {
-            // Sent ahead: that much is kept, and no more is read until its turn.
+            // A pipelined request: keep these bytes, and stop reading until the current request is done.
             channel.config().setAutoRead(false);
         } else if (state == State.HEAD && !begun) {
             begin(nowNanos);
@@ -200,7 +199,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         int bytes = content.content().readableBytes();
         bodyBytes += bytes;
         present.expect(bodyBytes);
-        // What has come earns time, but none in advance: else a long body would earn hours of silence.
+        // Received bytes extend the timeout, but not beyond now: otherwise a large body would buy hours of silence.
         sinceNanos += Math.min(shared.ticker.getAsLong() - sinceNanos, bytes * StallClock.NANOS_PER_BYTE_MAX);
         boolean refused = present.refusal().isPresent();
         if (refused && bodyBytes > DISCARDED_BYTES_MAX) {
@@ -234,12 +233,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             kept = channel.alloc().compositeBuffer(1_024);
             body = kept;
         }
-        // A copy: a byte that is kept where it came would keep all that was read with it, uncounted.
+        // Copy: a retained slice would pin the whole read buffer, which is not counted.
         kept.addComponent(true, bytes.copy());
         return true;
     }
 
-    /** A copy, which stays whole however the connection ends. */
+    /** Returns a heap copy of the body, which stays valid after the connection closes. */
     private ByteBuffer wholeBody() {
         CompositeByteBuf kept = body;
         if (kept == null) {
@@ -260,9 +259,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         bytesHeld = 0;
     }
 
-    // ------------------------------------------------------------ out
+    // ------------------------------------------------------------ writing
 
-    /** Takes what a request is answered with; runs on any thread. */
+    /** Receives a request's outcome on any thread. */
     private void answered(Exchange of, Exchange.Outcome outcome) {
         if (channel.eventLoop().inEventLoop()) {
             answer(of, outcome);
@@ -271,7 +270,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         try {
             channel.eventLoop().execute(() -> answer(of, outcome));
         } catch (RejectedExecutionException e) {
-            of.gone(); // The loops have been stopped, and the connection with them.
+            of.gone(); // The event loops have stopped, so the connection is closed.
         }
     }
 
@@ -298,7 +297,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         flush();
     }
 
-    /** Answers, and reads nothing more. */
+    /** Sends a response and stops reading. */
     private void answerAndClose(WebResponse response) {
         Exchange of = exchange;
         letGoOfBody();
@@ -308,7 +307,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         sinceNanos = shared.ticker.getAsLong();
         shared.counters.closed("refused");
         send(of, response).addListener(sent -> {
-            // Not closed at once: the answer would be lost where bytes of the request are still on their way.
+            // Half-close: a full close with unread request bytes would reset the connection and lose the response.
             if (channel instanceof SocketChannel socket && !shared.isEncrypted()) {
                 socket.shutdownOutput();
             }
@@ -373,7 +372,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         flush();
     }
 
-    /** The reader of the stream that this connection carries. */
+    /** Writes the event stream to this connection. */
     private final class Sink implements EventStream.Sink {
 
         @Override
@@ -404,13 +403,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Goes on to the next request, when the reader has taken enough of the last answer. */
+    /** Starts the next request once the channel is writable. */
     private void next() {
         exchange = null;
         state = State.HEAD;
         sinceNanos = shared.ticker.getAsLong();
         if (!channel.isWritable()) {
-            return; // until it is
+            return; // resumed by channelWritabilityChanged
         }
         ChannelHandlerContext decoding = channel.pipeline().context(decoder);
         if (decoding == null) {
@@ -427,7 +426,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Now, or at the end of what is being read. */
+    /** Flushes now, unless a read is in progress: channelReadComplete flushes then. */
     private void flush() {
         if (!reading) {
             channel.flush();
@@ -447,9 +446,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         at.fireChannelWritabilityChanged();
     }
 
-    // ------------------------------------------------------------ end
+    // ------------------------------------------------------------ closing
 
-    /** Takes no more requests, and closes when the one that is answered is done. */
+    /** Stops accepting requests, and closes the connection after the current one. */
     void drain() {
         draining = true;
         if (stream != null) {
@@ -459,7 +458,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes a connection whose time is over. */
+    /** Closes the connection if one of its timeouts has expired. */
     void checkTime(long nowNanos) {
         long forNanos = nowNanos - sinceNanos;
         if (stall.isStalled(channel, nowNanos)) {
@@ -469,20 +468,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         } else if (state == State.HEAD
                 && begun
                 && forNanos > shared.limits.headTimeout().toNanos()) {
-            late("the head of a request takes longer than " + shared.limits.headTimeout());
+            late("request headers were not received within " + shared.limits.headTimeout());
         } else if (state == State.HEAD
                 && !begun
                 && forNanos > shared.limits.idleTimeout().toNanos()) {
             close("idle");
         } else if (state == State.BODY
                 && forNanos > shared.limits.stalledTimeout().toNanos()) {
-            late("the body of a request makes hardly any headway");
+            late("request body is arriving too slowly");
         }
     }
 
     private void late(String why) {
         shared.counters.closed("late-request");
-        answerAndClose(Problems.Problem.of(408, "request-timeout", "The request took too long", why)
+        answerAndClose(Problems.Problem.of(408, "request-timeout", "Request timeout", why)
                 .response());
     }
 
@@ -505,7 +504,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext at, Throwable cause) {
         if (!(cause instanceof IOException) && !shared.isExpected(cause)) {
-            shared.logFailure("connection of " + channel.remoteAddress(), cause);
+            shared.logFailure("connection from " + channel.remoteAddress(), cause);
         }
         close("error");
     }

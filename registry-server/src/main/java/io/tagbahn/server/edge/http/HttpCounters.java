@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters of one HTTP port, used by all its loops. */
+/** The counters of one HTTP port. Thread-safe. */
 final class HttpCounters {
 
     final AtomicInteger connections = new AtomicInteger();
@@ -16,9 +16,9 @@ final class HttpCounters {
     final LongAdder accepted = new LongAdder();
     final LongAdder requests = new LongAdder();
     final LongAdder events = new LongAdder();
-    /** Bytes of bodies that are held. */
+    /** Bytes of request bodies in memory. */
     final AtomicLong inboundBytes = new AtomicLong();
-    /** Bytes of answers that are not written yet. */
+    /** Bytes of responses not yet written to their sockets. */
     final AtomicLong outboundBytes = new AtomicLong();
 
     private final Map<Integer, LongAdder> answers = new ConcurrentHashMap<>();

@@ -4,17 +4,18 @@ package io.tagbahn.server.edge.http;
 import java.time.Duration;
 
 /**
- * How much the HTTP port takes in, and how long it waits.
+ * The limits and timeouts of the HTTP port.
  *
- * @param connectionsMax connections open at once; more are closed as they come
- * @param headBytesMax bytes of a request's headers, and of its first line
- * @param bodyBytesMax bytes of a request's body
- * @param inboundBytesMax bytes of all bodies that are being read or answered
- * @param outboundBytesMax bytes of all answers that are being sent
- * @param headTimeout how long a request's head may take from its first byte on
- * @param stalledTimeout how long a body on its way, or a reader of answers, may make hardly any headway
- * @param idleTimeout how long a connection without a request is kept
- * @param localNamesOnly whether a Host header has to be an address or localhost also where the port is not on the loopback
+ * @param connectionsMax open connections; further ones are closed on accept
+ * @param headBytesMax bytes of the request line, and of the headers
+ * @param bodyBytesMax bytes of one request body
+ * @param inboundBytesMax bytes of all request bodies in memory
+ * @param outboundBytesMax bytes of all responses being sent
+ * @param headTimeout the time from a request's first byte to the end of its headers
+ * @param stalledTimeout how long an upload or a download may make almost no progress
+ * @param idleTimeout how long an idle connection is kept
+ * @param localNamesOnly true to require localhost or an IP address in the Host header, even if the port is not bound to
+ *     loopback
  */
 public record HttpLimits(
         int connectionsMax,
@@ -29,8 +30,9 @@ public record HttpLimits(
 
     public HttpLimits {
         if (connectionsMax < 1 || headBytesMax < 1 || bodyBytesMax < 0) {
-            throw new IllegalArgumentException("connectionsMax " + connectionsMax + ", headBytesMax " + headBytesMax
-                    + ", bodyBytesMax " + bodyBytesMax);
+            throw new IllegalArgumentException(
+                    "connectionsMax and headBytesMax must be at least 1 and bodyBytesMax at least 0, got "
+                            + connectionsMax + ", " + headBytesMax + " and " + bodyBytesMax);
         }
     }
 

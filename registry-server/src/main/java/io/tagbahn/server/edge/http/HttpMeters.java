@@ -6,7 +6,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.server.edge.CallMeters;
 import java.util.IdentityHashMap;
 
-/** Counts and times what is asked for over HTTP, by its route: never by what callers make up. */
+/** Counts and times HTTP requests by route template, so that clients cannot create new label values. */
 final class HttpMeters {
 
     private static final String PROTOCOL = "http";
@@ -23,7 +23,7 @@ final class HttpMeters {
 
     void ended(Route route, Exchange.Outcome outcome, long tookNanos) {
         CallMeters.Meter known = byRoute.get(route);
-        // Resources of other parts of the node take all methods.
+        // A mounted resource has one meter for all methods.
         CallMeters.Meter meter = known == null ? meters.of(PROTOCOL, route.template()) : known;
         meter.ended(
                 outcome instanceof Exchange.Outcome.Failed failed ? failed(failed.failure()) : CallMeters.Outcome.OK,

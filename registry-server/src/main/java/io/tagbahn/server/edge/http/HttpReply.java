@@ -3,13 +3,13 @@ package io.tagbahn.server.edge.http;
 
 import java.util.function.Supplier;
 
-/** The answer to a request. */
+/** The reply of a route's handler. */
 public sealed interface HttpReply {
 
-    /** An answer that is written down on the loop of its connection, not on the thread that came by what it says. */
+    /** A complete response. It is rendered on the connection's event loop, not on the thread that produced the data. */
     record Whole(Supplier<WebResponse> response) implements HttpReply {}
 
-    /** A stream of events that goes on until the reader, or the node, has enough. */
+    /** An event stream, which lasts until the client or the node ends it. */
     record Stream(Events events) implements HttpReply {}
 
     static HttpReply of(Supplier<WebResponse> response) {

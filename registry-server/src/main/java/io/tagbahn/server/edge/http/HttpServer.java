@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The HTTP port of a node. */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+/** An HTTP/1.1 server on Netty that dispatches requests to a {@link Router}. */
+// Channel failures are reported to the handlers, so the returned futures add nothing.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServer implements AutoCloseable {
 
@@ -35,7 +35,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int READ_BYTES_MAX = 1 << 14;
     private static final int WRITE_BYTES_HIGH = 1 << 18;
     private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
-    /** So often, those events are forgotten that nobody has been sent for as long. */
+    /** The interval at which unused events are evicted from the cache. */
     private static final long EVENT_SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long SWEEP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -57,7 +57,7 @@ public final class HttpServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(connections.gate())
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                // One that sends without end holds the others of its loop up no longer than a buffer takes.
+                // One read per turn, so that a client that keeps sending cannot starve others on its loop.
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new AdaptiveRecvByteBufAllocator(512, 2_048, READ_BYTES_MAX).maxMessagesPerRead(1))
@@ -88,14 +88,14 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves.
+     * Binds the port and starts serving.
      *
-     * @param bind port 0 takes a free one
+     * @param bind port 0 picks a free port
      * @param authenticator throws a {@code RegistryException} if the caller is not authenticated; called before a large
      *     request body is read
-     * @param tls makes the engine of each new connection, so that new certificates hold from the next one on; absent where
-     *     connections are plain
-     * @throws UncheckedIOException if the address can't be bound
+     * @param tls creates the engine of each new connection, so that reloaded certificates take effect; empty for
+     *     plaintext
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public static HttpServer start(
             EventLoops loops,
@@ -112,7 +112,7 @@ public final class HttpServer implements AutoCloseable {
                 bind, new HttpShared(isLocal, router, authenticator, front, meters, limits, loops, clock, tls));
     }
 
-    /** The address that is bound. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) acceptor.localAddress();
     }
@@ -141,7 +141,10 @@ public final class HttpServer implements AutoCloseable {
         close(OpenConnections.CLOSE_BOUND);
     }
 
-    /** Stops accepting, ends streams, lets requests in flight finish within the bound, closes. Not to be called on a loop. */
+    /**
+     * Stops accepting, ends event streams, waits up to {@code drain} for requests in flight, and closes. Must not be
+     * called on an event loop.
+     */
     public void close(Duration drain) {
         connections.close(acceptor, drain);
         sweep.cancel(false);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the connections of one HTTP port have in common. */
+/** The state shared by all connections of one HTTP port. */
 final class HttpShared {
 
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
@@ -40,7 +40,7 @@ final class HttpShared {
     final EventLoops loops;
     final LongSupplier ticker;
     final HttpCounters counters = new HttpCounters();
-    /** Whether the port is meant for this machine alone. */
+    /** True if the Host header must be localhost or an IP address. */
     final boolean isLocal;
 
     final Optional<TlsProvider> tls;
@@ -77,7 +77,7 @@ final class HttpShared {
         this.ticker = loops.nanoTicker();
     }
 
-    /** The door of the loop, on whose thread this runs. */
+    /** Returns the loop's admission gate. Must be called on that loop. */
     Optional<AdmissionController.LoopDoor> door(EventLoop loop) {
         Optional<AdmissionController.LoopDoor> door = doors.get();
         if (door == null) {
@@ -87,12 +87,12 @@ final class HttpShared {
         return door;
     }
 
-    /** The streams that wait on the loop, on whose thread this runs. */
+    /** Returns the loop's stream groups. Must be called on that loop. */
     StreamGroups waits(EventLoop loop) {
         StreamGroups ofLoop = waits.get();
         if (ofLoop == null) {
             ofLoop = new StreamGroups(
-                    loop, new StreamScheduler(loop, ticker, failure -> logFailure("a stream of events", failure)));
+                    loop, new StreamScheduler(loop, ticker, failure -> logFailure("event stream", failure)));
             waits.set(ofLoop);
         }
         return ofLoop;
@@ -100,7 +100,7 @@ final class HttpShared {
 
     private record Dated(long second, String text) {}
 
-    /** The time of day, as headers tell it. */
+    /** Returns the value of the Date header, cached for one second. */
     String date() {
         Instant now = clock.instant();
         Dated last = date;
@@ -115,12 +115,12 @@ final class HttpShared {
         return tls.isPresent();
     }
 
-    /** What callers bring about that don't speak as they should; nothing is wrong here. */
+    /** Returns true for protocol errors caused by the client, which are not logged. */
     boolean isExpected(Throwable cause) {
         return cause instanceof DecoderException || cause.getCause() instanceof SSLException;
     }
 
-    /** Says that something failed, once a second. */
+    /** Logs a failure, at most once per second. */
     void logFailure(String what, Throwable failure) {
         synchronized (logLock) {
             long nowNanos = ticker.getAsLong();

@@ -4,11 +4,11 @@ package io.tagbahn.server.edge.http;
 import java.util.Map;
 
 /**
- * What the HTTP port has counted since it was opened.
+ * The HTTP port's statistics since it was opened.
  *
- * @param streamsOpen streams of events at present
- * @param answers by status, such as {@code 200}
- * @param closed connections that were closed for a reason of their own, by reason
+ * @param streamsOpen the event streams open now
+ * @param answers responses by status code
+ * @param closed connections closed by the server, by reason
  */
 public record HttpStats(
         int connectionsOpen,

@@ -11,17 +11,17 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** JSON as it is read and written here. */
+/** The JSON factory, with its parser limits, and helpers for JSON responses. */
 public final class Json {
 
     public static final String TYPE = "application/json";
 
-    /** Objects and lists within each other, in what is read. */
+    /** The maximum nesting depth of a request body. */
     static final int DEPTH_MAX = 16;
 
     private static final int NUMBER_CHARS_MAX = 40;
 
-    /** The longest text that anything allows is the longest of metadata; here is only what memory it takes. */
+    /** Only a memory bound. Fields have their own, smaller limits; metadata values have the largest. */
     private static final int TEXT_CHARS_MAX = 1 << 20;
 
     private static final int NAME_CHARS_MAX = 1 << 16;
@@ -38,7 +38,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Something that writes itself. */
+    /** Writes a JSON value. */
     @FunctionalInterface
     public interface Part {
         void write(JsonGenerator json) throws IOException;
@@ -49,7 +49,7 @@ public final class Json {
         try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
             part.write(json);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is written anywhere
+            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
         }
         return ByteBuffer.wrap(bytes.toByteArray());
     }

@@ -8,9 +8,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text as it stands in an address (RFC 3986, section 2.1).
+ * Percent-encoding for URLs (RFC 3986, section 2.1).
  *
- * <p>Decoding is strict: bytes that are no UTF-8 are refused, since a text that stands for them would be another one.
+ * <p>Decoding is strict: invalid UTF-8 is rejected, because replacement characters would silently change the text.
  */
 public final class PercentEncoding {
 
@@ -19,11 +19,11 @@ public final class PercentEncoding {
     private PercentEncoding() {}
 
     /**
-     * The text that was meant.
+     * Decodes a path segment or query component.
      *
-     * @param field where it stands, for the error
-     * @param plusIsBlank whether a plus sign stands for a blank, as it does in queries
-     * @throws InvalidArgument where the text is not well-formed
+     * @param field the name to report in an error
+     * @param plusIsBlank true if a plus sign means a space, as in query strings
+     * @throws InvalidArgument if the text is malformed
      */
     static String decoded(String field, String text, boolean plusIsBlank) {
         if (text.indexOf('%') < 0 && (!plusIsBlank || text.indexOf('+') < 0) && isAscii(text)) {
@@ -36,14 +36,14 @@ public final class PercentEncoding {
                 int high = i + 2 < text.length() ? hexDigit(text.charAt(i + 1)) : -1;
                 int low = i + 2 < text.length() ? hexDigit(text.charAt(i + 2)) : -1;
                 if (high < 0 || low < 0) {
-                    throw new InvalidArgument(field, "holds a percent sign without two hexadecimal digits");
+                    throw new InvalidArgument(field, "a percent sign must be followed by two hexadecimal digits");
                 }
                 bytes.write(high << 4 | low);
                 i += 2;
             } else if (c == '+' && plusIsBlank) {
                 bytes.write(' ');
             } else {
-                // The codec reads one byte a character.
+                // Netty's decoder maps each byte to one character.
                 bytes.write(c);
             }
         }
@@ -53,11 +53,11 @@ public final class PercentEncoding {
                     .decode(ByteBuffer.wrap(bytes.toByteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new InvalidArgument(field, "is no UTF-8");
+            throw new InvalidArgument(field, "is not valid UTF-8");
         }
     }
 
-    /** The text as it may stand between two slashes. */
+    /** Encodes text as one path segment. */
     public static String encoded(String text) {
         StringBuilder encoded = new StringBuilder(text.length() + 16);
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -77,7 +77,7 @@ public final class PercentEncoding {
         return encoded.toString();
     }
 
-    /** Of ASCII alone: other scripts have digits as well. */
+    /** ASCII only: {@link Character#digit} also accepts the digits of other scripts. */
     private static int hexDigit(char c) {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }

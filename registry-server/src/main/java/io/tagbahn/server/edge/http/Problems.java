@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/** What went wrong, as HTTP tells it: a problem in JSON (RFC 9457), with what the caller can decide by. */
+/** Maps errors to problem details (RFC 9457), with extension fields that clients can act on. */
 public final class Problems {
 
     static final String TYPE = "application/problem+json";
@@ -33,12 +33,12 @@ public final class Problems {
     private Problems() {}
 
     /**
-     * A problem.
+     * A problem details object.
      *
-     * @param name the end of its type
-     * @param field at fault
-     * @param signal what a rejected caller should do
-     * @param current the newest generation that is known
+     * @param name the last part of the type URI
+     * @param field the invalid field
+     * @param signal the advice for the caller of a shed request
+     * @param current the newest known generation
      */
     record Problem(
             int status,
@@ -85,7 +85,7 @@ public final class Problems {
         WebResponse response(Map<String, String> more) {
             Map<String, String> headers = new LinkedHashMap<>(more);
             headers.put("cache-control", "no-store");
-            // Whole seconds are all that the header knows: no sooner than was said.
+            // Retry-After has whole seconds; round up so that clients do not retry early.
             retryAfter.ifPresent(wait -> headers.put("retry-after", String.valueOf((wait.toMillis() + 999) / 1_000)));
             if (status == 401) {
                 headers.put("www-authenticate", "Bearer realm=\"tagbahn\"");
@@ -115,43 +115,42 @@ public final class Problems {
         }
     }
 
-    /** The one place where errors of the registry get their status. */
+    /** Maps a registry error to its problem type and status. This is the only such mapping. */
     static Problem of(RegistryException error) {
         String detail = String.valueOf(error.getMessage());
         if (error instanceof InvalidArgument e) {
-            return Problem.of(400, "invalid-argument", "A value is not allowed", e.reason())
+            return Problem.of(400, "invalid-argument", "Invalid argument", e.reason())
                     .at(field(e.field()));
         } else if (error instanceof InvalidServiceName) {
-            return Problem.of(400, "invalid-service-name", "The service name is not allowed", detail)
+            return Problem.of(400, "invalid-service-name", "Invalid service name", detail)
                     .at("service");
         } else if (error instanceof NoPeersAvailable) {
-            return Problem.of(404, "no-peers-available", "There is no live instance", detail);
+            return Problem.of(404, "no-peers-available", "No live instances", detail);
         } else if (error instanceof NotFound) {
-            return Problem.of(404, "not-found", "There is no such thing", detail);
+            return Problem.of(404, "not-found", "Not found", detail);
         } else if (error instanceof StaleGeneration e) {
-            return Problem.of(409, "stale-generation", "A newer registration is known", detail)
+            return Problem.of(409, "stale-generation", "Stale generation", detail)
                     .known(e.current());
         } else if (error instanceof NotReady e) {
-            return Problem.of(503, "not-ready", "The node can't answer yet, or no longer", detail)
+            return Problem.of(503, "not-ready", "Node not ready", detail)
                     .after(Optional.of(e.retryAfter().orElse(Duration.ofSeconds(1))));
         } else if (error instanceof Overloaded e) {
             return overloaded(e, detail);
         } else if (error instanceof Unauthorized e) {
             return switch (e.reason()) {
-                case NO_TOKEN -> Problem.of(401, "unauthorized", "A token is needed", detail);
-                case BAD_TOKEN -> Problem.of(401, "bad-token", "The token is none that holds", detail);
-                case NOT_ALLOWED -> Problem.of(403, "forbidden", "The token does not allow this", detail);
+                case NO_TOKEN -> Problem.of(401, "unauthorized", "Token required", detail);
+                case BAD_TOKEN -> Problem.of(401, "bad-token", "Invalid token", detail);
+                case NOT_ALLOWED -> Problem.of(403, "forbidden", "Permission denied", detail);
             };
         } else if (error instanceof Unreachable) {
-            return Problem.of(503, "unreachable", "A node that is needed can't be reached", detail)
-                    .after(Optional.of(Duration.ofSeconds(1)));
+            return Problem.of(503, "unreachable", "Node unreachable", detail).after(Optional.of(Duration.ofSeconds(1)));
         } else if (error instanceof OutcomeUnknown) {
-            return Problem.of(504, "outcome-unknown", "It is not known whether it was done", detail);
+            return Problem.of(504, "outcome-unknown", "Outcome unknown", detail);
         }
         return failed();
     }
 
-    /** The front door's names of fields are those of its records; here the bodies and parameters have their own. */
+    /** Translates a field name used by the services to the name used in HTTP bodies and parameters. */
     private static String field(String name) {
         String own = name.startsWith("target.") ? name.substring("target.".length()) : name;
         own = own.startsWith("instance.") ? own.substring("instance.".length()) : own;
@@ -161,57 +160,59 @@ public final class Problems {
     private static Problem overloaded(Overloaded e, String detail) {
         return switch (e.signal()) {
             case TRY_ELSEWHERE ->
-                Problem.of(503, "overloaded", "This node is busy, another may not be", detail)
+                Problem.of(503, "overloaded", "Node overloaded; try another node", detail)
                         .signalling(e.signal(), e.retryAfter());
             case RETRY_AFTER ->
-                Problem.of(429, "overloaded", "The registry is busy", detail)
+                Problem.of(429, "overloaded", "Registry overloaded; retry later", detail)
                         .signalling(e.signal(), Optional.of(e.retryAfter().orElse(Duration.ofSeconds(1))));
             case STOP ->
-                Problem.of(503, "overloaded", "Asking again will not help", detail)
+                Problem.of(503, "overloaded", "Request rejected; do not retry", detail)
                         .signalling(e.signal(), Optional.empty());
         };
     }
 
     static Problem failed() {
-        return Problem.of(500, "failed", "The node has failed", "the node's log says more");
+        return Problem.of(500, "failed", "Internal error", "see the node's log for details");
     }
 
     static Problem noPath(String path) {
         return Problem.of(
                 404,
                 "no-such-path",
-                "There is no such path",
-                "nothing is at " + path + "; a slash within an id or an IRI is written %2F. All paths are in"
-                        + " /v1/openapi.json");
+                "Unknown path",
+                "no route matches " + path
+                        + "; encode a slash in an id or IRI as %2F. See /v1/openapi.json for all paths");
     }
 
     static Problem noMethod(String method, String path) {
-        return Problem.of(405, "method-not-allowed", "The path has no such method", method + " is nothing for " + path);
+        return Problem.of(405, "method-not-allowed", "Method not allowed", method + " is not supported for " + path);
     }
 
     static Problem misdirected(String host) {
         return Problem.of(
                 421,
                 "misdirected",
-                "The request is meant for something else",
-                "this port is for its own machine alone, which '" + host
-                        + "' is no name of: ask localhost or an address, or have http.listen name another address");
+                "Misdirected request",
+                "this port serves local clients only and does not accept the host name '" + host
+                        + "'; use localhost or an IP address, or set http.listen to a non-loopback address");
     }
 
     static Problem tooLarge(long most) {
-        return Problem.of(413, "body-too-large", "The body is too large", "at most " + most + " bytes are taken");
+        return Problem.of(413, "body-too-large", "Request body too large", "the limit is " + most + " bytes");
     }
 
     static Problem badType(String type, String wanted) {
         return Problem.of(
                         415,
                         "unsupported-media-type",
-                        "The body's type is not taken",
-                        (type.isEmpty() ? "no type" : "'" + type + "'") + " is not " + wanted)
+                        "Unsupported media type",
+                        "expected " + wanted + ", got " + (type.isEmpty() ? "no content type" : "'" + type + "'"))
                 .at("content-type");
     }
 
-    /** For those to whom it is no problem that nobody was found: gives this instead, and leaves other errors as they are. */
+    /**
+     * Returns an error handler that replaces {@link NoPeersAvailable} with a default value and rethrows other errors.
+     */
     public static <T> Function<Throwable, T> whereNoPeers(T none) {
         return error -> {
             Throwable cause = error.getCause() == null ? error : error.getCause();

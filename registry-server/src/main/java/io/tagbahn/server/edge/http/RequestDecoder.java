@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * Netty's reader of requests, which can be told to hold on: what comes behind a request stays undecoded until that is
- * answered, so that a connection holds no more than one read of the requests that are sent ahead.
+ * A request decoder that can be paused. Pipelined requests stay undecoded until the current one is done, so a
+ * connection buffers at most one read of them.
  */
 final class RequestDecoder extends HttpRequestDecoder {
 
@@ -22,7 +22,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     private boolean decoding;
     private boolean dropping;
 
-    /** @param arrived is told of bytes before they are decoded */
+    /** @param arrived receives the size of each read before it is decoded */
     RequestDecoder(int headBytesMax, int chunkBytesMax, IntConsumer arrived) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(headBytesMax)
@@ -57,13 +57,14 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
     }
 
-    /** A length beside chunks is how requests are smuggled: who sends both means no good, or is broken. */
+    /** Rejects Content-Length combined with chunked encoding, which enables request smuggling. */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
-        throw new IllegalArgumentException("both content-length and transfer-encoding: chunked");
+        throw new IllegalArgumentException(
+                "a request must not have both content-length and transfer-encoding: chunked");
     }
 
-    /** Reads nothing more: what still comes is let go of. */
+    /** Discards all further input. */
     void drop() {
         held = true;
         dropping = true;
@@ -77,7 +78,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         held = true;
     }
 
-    /** Goes on with what is there already. */
+    /** Resumes decoding, starting with the buffered input. */
     void goOn(ChannelHandlerContext context) throws Exception {
         held = false;
         if (!decoding && !dropping) {

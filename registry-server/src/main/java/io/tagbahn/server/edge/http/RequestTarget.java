@@ -8,33 +8,33 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a request asks for, read from its first line.
+ * The parsed target of a request line.
  *
- * <p>The path is cut at its slashes before anything is decoded, so that a slash within an id stays within it; nothing is
- * made shorter, moved up or sent on elsewhere.
+ * <p>The path is split before it is decoded, so an encoded slash stays inside its segment. Paths are never normalized
+ * or redirected.
  *
- * @param segments between the slashes, decoded; {@code /} has one, which is empty
- * @param parameters of the query, decoded, in their order
+ * @param segments the decoded segments; {@code /} has one empty segment
+ * @param parameters the decoded query parameters, in order
  */
 public record RequestTarget(String path, List<String> segments, Map<String, List<String>> parameters) {
 
     static final int PARAMETERS_MAX = 10_100;
 
-    /** @throws InvalidArgument where it is no path, or not well-formed */
+    /** @throws InvalidArgument if the target is not a path or is malformed */
     public static RequestTarget parse(String text) {
         String local = text;
         if (!local.startsWith("/")) {
-            // RFC 9112, section 3.2.2: a server has to take the absolute form as well.
+            // RFC 9112, section 3.2.2: a server must also accept the absolute form.
             int authority = local.startsWith("http://") ? 7 : local.startsWith("https://") ? 8 : -1;
             if (authority < 0) {
-                throw new InvalidArgument("target", "is no path");
+                throw new InvalidArgument("target", "must be a path or an absolute URL");
             }
             int slash = local.indexOf('/', authority);
             local = slash < 0 ? "/" : local.substring(slash);
         }
         int fragment = local.indexOf('#');
         if (fragment >= 0) {
-            throw new InvalidArgument("target", "holds a '#': write it as %23");
+            throw new InvalidArgument("target", "must not contain '#'; encode it as %23");
         }
         int mark = local.indexOf('?');
         String rawPath = mark < 0 ? local : local.substring(0, mark);
@@ -54,7 +54,7 @@ public record RequestTarget(String path, List<String> segments, Map<String, List
                 continue;
             }
             if (++count > PARAMETERS_MAX) {
-                throw new InvalidArgument("query", "more than " + PARAMETERS_MAX + " parameters");
+                throw new InvalidArgument("query", "must have at most " + PARAMETERS_MAX + " parameters");
             }
             int equals = pair.indexOf('=');
             String name = PercentEncoding.decoded("query", equals < 0 ? pair : pair.substring(0, equals), true);

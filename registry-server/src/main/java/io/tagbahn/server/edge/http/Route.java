@@ -7,19 +7,19 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One operation of the HTTP port.
+ * One HTTP endpoint.
  *
  * @param method in upper case
- * @param template of its path, with names in braces, each of which stands for one segment
- * @param parameters of the query that it knows; one that ends in {@code *} stands for all that begin so. Others are refused
- * @param kind how much its calls matter
+ * @param template the path; a name in braces matches one segment
+ * @param parameters the accepted query parameters; a name that ends in {@code *} is a prefix. Others are rejected
+ * @param kind determines how admission control treats the requests
  */
 public record Route(String method, String template, Set<String> parameters, Operation kind, Handler operation) {
 
-    /** What the route does; nothing in it blocks. */
+    /** Handles the requests of a route. Must not block. */
     @FunctionalInterface
     public interface Handler {
-        /** @return fails with {@link io.tagbahn.model.RegistryException}; throwing one is the same */
+        /** @return may fail with {@link io.tagbahn.model.RegistryException}; throwing it has the same effect */
         CompletionStage<HttpReply> run(HttpCall call);
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/** All that the HTTP port serves, by path and method. Immutable. */
+/** Maps a method and path to a route or a mounted resource. Immutable. */
 public final class Router {
 
     private static final String ANY = "*";
@@ -25,21 +25,21 @@ public final class Router {
 
     private record Entry(List<String> segments, Route route) {}
 
-    /** Where a request leads. */
+    /** The result of routing. */
     public sealed interface Found {
 
-        /** @param names what stands where the route has names */
+        /** @param names the values of the path variables */
         record At(Route route, List<String> names) implements Found {}
 
-        /** @param allowed methods that the path has instead, in alphabetical order */
+        /** @param allowed the methods that the path supports, sorted */
         record NoSuchMethod(Set<String> allowed) implements Found {}
 
         record NoSuchPath() implements Found {}
     }
 
     /**
-     * @param served makes of each route, and of each request to a resource, what is served in its place
-     * @throws IllegalArgumentException where two have the same path
+     * @param served decorates each route and each request to a resource, for example with tracing
+     * @throws IllegalArgumentException if two routes or two resources collide
      */
     public Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
         this.served = served;
@@ -47,7 +47,7 @@ public final class Router {
         Set<String> seen = new HashSet<>();
         for (Route route : all) {
             if (!seen.add(route.method() + " " + route.template())) {
-                throw new IllegalArgumentException("two routes for " + route.method() + " " + route.template());
+                throw new IllegalArgumentException("duplicate route " + route.method() + " " + route.template());
             }
             List<String> segments = route.segments();
             byLength.computeIfAbsent(segments.size(), first -> new ArrayList<>())
@@ -55,7 +55,7 @@ public final class Router {
         }
         for (WebResource resource : resources) {
             if (mounted.put(resource.path(), resource) != null) {
-                throw new IllegalArgumentException("two resources at " + resource.path());
+                throw new IllegalArgumentException("duplicate resource at " + resource.path());
             }
         }
     }
@@ -64,7 +64,7 @@ public final class Router {
         return all;
     }
 
-    /** HEAD leads where GET does. */
+    /** Routes a request. HEAD is routed like GET. */
     public Found find(String method, RequestTarget target) {
         String asked = method.equals("HEAD") ? "GET" : method;
         Optional<WebResource> resource = resourceAt(target.path());
@@ -109,7 +109,7 @@ public final class Router {
                 call -> resource.answer(call.request()).thenApply(response -> HttpReply.of(() -> response)));
     }
 
-    /** What stands where the template has names; absent where the path is another one. */
+    /** Returns the values of the path variables, or empty if the path does not match the template. */
     private static Optional<List<String>> names(List<String> template, List<String> path) {
         List<String> names = new ArrayList<>(1);
         for (int i = 0; i < template.size(); i++) {
@@ -126,15 +126,15 @@ public final class Router {
         return Optional.of(names);
     }
 
-    /** @throws InvalidArgument where the request has parameters that its route does not know */
+    /** @throws InvalidArgument if the request has a parameter that the route does not accept */
     static void check(Route route, WebRequest request) {
         for (String parameter : request.parameters().keySet()) {
             if (!route.knows(parameter)) {
                 throw new InvalidArgument(
                         parameter,
                         route.parameters().isEmpty()
-                                ? "no such parameter; there are none here"
-                                : "no such parameter; there are "
+                                ? "unknown parameter; this route has none"
+                                : "unknown parameter; must be one of "
                                         + String.join(", ", new TreeSet<>(route.parameters())));
             }
         }

@@ -11,21 +11,21 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 
 /**
- * The bytes of events that have just been sent, so that all streams that tell the same send the same bytes: they are
- * written once, and lie in memory once however slow the readers are.
+ * An LRU cache of encoded events. Streams that send the same event share one buffer, so it is encoded and stored once
+ * however slow the clients are. Thread-safe.
  *
- * <p>May be used by all threads. Those who are told the same need not have asked the same: what they are told is compared.
+ * <p>Events are keyed by content, so different queries can share them too.
  */
 final class SharedEvents {
 
-    /** Events that are kept; the one that was sent the longest ago makes room. */
+    /** The maximum number of cached events. */
     static final int EVENTS_MAX = 512;
 
-    /** Bytes of all events that are kept; a longer one is not. */
+    /** The maximum total size of cached events. A larger event is not cached. */
     static final int BYTES_MAX = 16 << 20;
 
     private final ByteBufAllocator memory;
-    /** By when they were sent last. */
+    /** In access order. */
     private final LinkedHashMap<Key, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
 
     private int bytes;
@@ -36,11 +36,11 @@ final class SharedEvents {
         this.memory = memory;
     }
 
-    /** An event by its token, which tells almost all of them apart, and what it tells. */
+    /** An event's token, which is almost unique, and its content. */
     private record Key(String token, Object told) {
         @Override
         public int hashCode() {
-            return token.hashCode(); // what is told may be long
+            return token.hashCode(); // hashing the content could be slow
         }
 
         @Override
@@ -59,7 +59,7 @@ final class SharedEvents {
         }
     }
 
-    /** An event as it goes to its readers; whoever asks has to release it. */
+    /** Returns the encoded event. The caller must release the buffer. */
     ByteBuf bytes(Event event, Data data) {
         Key key = new Key(event.token(), data.told());
         synchronized (this) {
@@ -100,25 +100,25 @@ final class SharedEvents {
         dropped.bytes.release();
     }
 
-    /** Lets go of what was not sent since the time before last that this was called. */
+    /** Evicts the events that have not been used since the sweep before last. */
     synchronized void sweep() {
         sweeps++;
         for (Iterator<Kept> each = kept.values().iterator(); each.hasNext(); ) {
             Kept present = each.next();
             if (sweeps - present.usedAt < 2) {
-                return; // those that follow were sent later
+                return; // the remaining events were used more recently
             }
             drop(present);
             each.remove();
         }
     }
 
-    /** Events that are kept at present. */
+    /** Returns the number of cached events. */
     synchronized int count() {
         return kept.size();
     }
 
-    /** Lets go of all, and keeps none any more. */
+    /** Releases all events and stops caching. */
     synchronized void close() {
         closed = true;
         kept.values().forEach(this::drop);

@@ -4,13 +4,13 @@ package io.tagbahn.server.edge.http;
 import io.netty.channel.Channel;
 import java.time.Duration;
 
-/** Watches whether the other side takes what it is sent: at least a little in each span of time. */
+/** Detects a client that has stopped reading: it must accept a minimum number of bytes in each interval. */
 final class StallClock {
 
-    /** A reader that takes less in a second is no reader. */
+    /** A client that reads more slowly counts as stalled. */
     private static final long BYTES_PER_SECOND_MIN = 1_024;
 
-    /** The same rate, as the time that a byte may take. */
+    /** The same rate, as time per byte. */
     static final long NANOS_PER_BYTE_MAX = 1_000_000_000L / BYTES_PER_SECOND_MIN;
 
     private final long spanNanos;
@@ -24,7 +24,7 @@ final class StallClock {
         this.bytesMin = Math.max(1, span.toMillis() * BYTES_PER_SECOND_MIN / 1_000);
     }
 
-    /** Whether the other side has taken too little for too long. */
+    /** Returns true if the client accepted too few bytes during the last interval. */
     boolean isStalled(Channel channel, long nowNanos) {
         if (channel.isWritable()) {
             waiting = false;

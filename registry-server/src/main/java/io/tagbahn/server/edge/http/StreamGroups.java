@@ -15,20 +15,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The streams of one event loop that wait for their next events. Those that would ask the same wait together, and it is
- * asked once for all of them.
+ * Groups the waiting event streams of one event loop, so that streams with the same query and token share one long
+ * poll. Confined to the loop.
  *
- * <p>They stay together from event to event, and nothing new is made for each that lasts: collections of the young
- * generation stop all threads, the longer the more old objects point to new ones. Belongs to the loop.
+ * <p>A group stays together from event to event, and no long-lived object is allocated per stream and event: references
+ * from old objects to young ones lengthen garbage collection pauses.
  */
-// What is scheduled reports what fails to those who wait.
+// Scheduled tasks report their failures to the waiting streams.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class StreamGroups {
 
-    /** How often a reader hears that the stream goes on. */
+    /** The interval of keep-alive comments on an idle stream. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /** For so long after an event the next is not asked for, and the longer the more streams there are to be told. */
+    /** The delay between an event and the next poll. It grows with the number of streams. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration PAUSE_PER_STREAM = Duration.ofNanos(100_000);
@@ -36,24 +36,24 @@ final class StreamGroups {
 
     private final EventLoop loop;
     private final StreamScheduler turns;
-    /** Those that wait at present; one whose members are being told is not among them. */
+    /** The groups that are waiting. A group is absent while an event is being delivered to it. */
     private final Map<Place, Group> waiting = new HashMap<>();
 
     private final Map<Waiter, Group> groups = new HashMap<>();
 
-    /** Is told in turns of the loop. */
+    /** A stream that waits for events. Called on the event loop. */
     interface Waiter {
-        /** @return whether it waits for the next one too */
+        /** @return true to wait for the next event too */
         boolean arrived(Event event);
 
-        /** Nothing more comes. */
+        /** Ends the stream with an error. */
         void failed(Throwable failure);
     }
 
-    /** Where a stream stands. */
+    /** A stream's position. */
     private record Place(Object question, String token) {}
 
-    /** Streams that go from place to place together. */
+    /** Streams that advance together. */
     private static final class Group {
         private final Events events;
         private final Set<Waiter> members = new LinkedHashSet<>();
@@ -63,20 +63,20 @@ final class StreamGroups {
         }
     }
 
-    /** @param turns of that loop */
+    /** @param turns the scheduler of the same loop */
     StreamGroups(EventLoop loop, StreamScheduler turns) {
         this.loop = loop;
         this.turns = turns;
     }
 
-    /** Has somebody told what comes behind a token, and behind that, until he has enough. */
+    /** Delivers the events after the token to the waiter, until it declines or is removed. */
     void add(Events events, String token, Waiter waiter) {
         Group alone = new Group(events);
         join(alone, waiter);
         await(alone, token);
     }
 
-    /** Tells somebody nothing more. */
+    /** Stops delivering events to the waiter. */
     void remove(Waiter waiter) {
         Group group = groups.remove(waiter);
         if (group != null) {
@@ -108,7 +108,7 @@ final class StreamGroups {
         CompletionStage<Event> next;
         try {
             next = group.events.source().next(Optional.of(place.token()), HEARTBEAT);
-        } catch (RuntimeException | Error e) { // else they would wait for ever
+        } catch (RuntimeException | Error e) { // otherwise the streams would wait forever
             next = CompletableFuture.failedFuture(e);
         }
         next.whenComplete((event, error) -> turns.add(() -> {

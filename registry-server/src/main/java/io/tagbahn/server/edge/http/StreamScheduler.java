@@ -11,28 +11,28 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The work of all streams of one event loop, done a little at a time: a change that thousands of streams tell doesn't
- * hold up requests on the same loop until all have told it.
+ * Runs the stream tasks of one event loop in short batches, so that a change sent to thousands of streams does not
+ * delay requests on the same loop.
  *
- * <p>Nor does it hold up other threads: a loop that works for milliseconds on end keeps a lookup waiting for its
- * processor. So turns are as short as the work that waits allows, with rests between them. Work comes from any thread, no more at a time than a piece for each stream.
+ * <p>A loop that runs for milliseconds also keeps lookup threads off its processor. Batches are therefore as small as
+ * the backlog allows, with pauses between them. Any thread may add tasks; at most one per stream is pending.
  */
-// A turn reports what fails by itself.
+// Each batch reports its own failures.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class StreamScheduler {
 
-    /** What is done before whatever else the loop has to do. */
+    /** The maximum number of tasks per batch. */
     static final int PIECES_MAX = 64;
 
-    /** No piece is begun that long after the first one of its turn. */
+    /** A batch starts no further task after this time. */
     static final long TURN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int PIECES_MIN = 3;
 
-    /** A turn does one more piece for so many that wait: a thousand streams have told a change in 0.1 s. */
+    /** A batch grows by one task per this many queued, so that a change reaches 1,000 streams in 0.1 s. */
     private static final int WAITING_PER_PIECE = 16;
 
-    /** After each turn but a full one: then there is no time to spare. */
+    /** The pause after a batch. It is skipped after a full batch, because the backlog is large. */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
@@ -41,26 +41,26 @@ final class StreamScheduler {
     private final Queue<Runnable> waiting = new LinkedBlockingQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
 
-    /** @param failed is told of pieces that throw; the others are done all the same */
+    /** @param failed receives the exceptions of tasks; the remaining tasks still run */
     StreamScheduler(EventLoop loop, LongSupplier ticker, Consumer<Throwable> failed) {
         this.loop = loop;
         this.ticker = ticker;
         this.failed = failed;
     }
 
-    /** Pieces that are still to be done. */
+    /** Returns the number of queued tasks. */
     int waiting() {
         return waiting.size();
     }
 
-    /** Has a piece of work done on the loop, in the order of the calls; not where the loop has stopped. */
+    /** Queues a task to run on the loop, in order. The task is dropped if the loop has stopped. */
     void add(Runnable piece) {
         waiting.add(piece);
         if (isDue.compareAndSet(false, true)) {
             try {
                 loop.execute(this::turn);
             } catch (RejectedExecutionException stopped) {
-                waiting.clear(); // with the loop all of its connections have ended
+                waiting.clear(); // the loop's connections have closed with it
                 isDue.set(false);
             }
         }

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request over HTTP as a {@link WebResource} sees it: read whole, within the limits of the port.
+ * An HTTP request that has been read completely, within the port's limits.
  *
  * @param method in upper case
- * @param path decoded, without the query
- * @param parameters of the query of the address, decoded, in their order
- * @param headers by name in lower case; those that come several times are joined by commas (RFC 9110, section 5.3)
- * @param body empty where there is none; not to be changed
- * @param context deadline, caller, trace and token, from the headers
+ * @param path decoded, without the query string
+ * @param parameters the decoded query parameters, in order
+ * @param headers keyed by lower-case name; repeated headers are joined by commas (RFC 9110, section 5.3)
+ * @param body possibly empty; must not be modified
+ * @param context the deadline, caller, trace and token from the headers
  */
 public record WebRequest(
         String method,

@@ -3,21 +3,24 @@ package io.tagbahn.server.edge.http;
 
 import java.util.concurrent.CompletionStage;
 
-/** Something that the HTTP port serves for another part of the node, such as metrics or SPARQL. */
+/** An HTTP handler that is mounted at a path and does its own routing, such as metrics or SPARQL. */
 public interface WebResource {
 
-    /** The path that it is found under, such as {@code /metrics}; all below it, all methods and parameters come to it. */
+    /** Returns the mount path, such as {@code /metrics}. The resource receives every request at or below it. */
     String path();
 
-    /** Whether its requests are refused, with listings and watches before all else, when more come than the node can answer. */
+    /**
+     * Returns true if requests may be shed under overload. They are then shed first, together with listings and
+     * watches.
+     */
     default boolean mayBeRefused() {
         return true;
     }
 
     /**
-     * Answers a request without blocking.
+     * Handles a request. Must not block.
      *
-     * @return fails with {@link io.tagbahn.model.RegistryException}, which the port tells as a problem (RFC 9457)
+     * @return may fail with {@link io.tagbahn.model.RegistryException}, which is sent as problem details (RFC 9457)
      */
     CompletionStage<WebResponse> answer(WebRequest request);
 }

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * What a {@link WebResource} answers.
+ * An HTTP response with a complete body.
  *
- * @param status of HTTP
- * @param contentType with its charset where it is text
- * @param headers besides the type and the length
+ * @param status the HTTP status code
+ * @param contentType the media type, including the charset for text
+ * @param headers all headers except the content type and length
  */
 public record WebResponse(int status, String contentType, ByteBuffer body, Map<String, String> headers) {
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The HTTP door to the service: resources in JSON, streams of changes, and what other parts of a node show there. */
+/**
+ * The HTTP server: routing, limits, problem details and server-sent events. It knows no API; an API is a list of
+ * {@link Route}s or a {@link WebResource}.
+ */
 @NullMarked
 package io.tagbahn.server.edge.http;
 

@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The series of calls, read from meters that cost a call nothing but a few increments. */
+/** Exports {@link CallMeters} as Prometheus series. */
 final class CallSeries implements MultiCollector {
 
     private final CallMeters meters;
-    /** Made once: the library checks and sorts labels each time that they are made. */
+    /** Cached, because the Prometheus library validates and sorts labels on every construction. */
     private final Map<CallMeters.Meter, MeterLabels> labels = new ConcurrentHashMap<>();
 
     private record MeterLabels(Labels times, Map<CallMeters.Outcome, Labels> ends) {
@@ -38,13 +38,12 @@ final class CallSeries implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        CounterSnapshot.Builder ends = CounterSnapshot.builder()
-                .name("tagbahn_calls")
-                .help("Calls that were begun and have ended, by how they ended.");
+        CounterSnapshot.Builder ends =
+                CounterSnapshot.builder().name("tagbahn_calls").help("Completed calls, by outcome.");
         HistogramSnapshot.Builder times = HistogramSnapshot.builder()
                 .name("tagbahn_call_seconds")
                 .unit(Unit.SECONDS)
-                .help("How long calls took, from when they were read until they were answered.");
+                .help("Call latency, from reading the request to producing the response.");
         for (CallMeters.Meter meter : meters.all()) {
             MeterLabels of = labels.computeIfAbsent(meter, MeterLabels::of);
             of.ends()

@@ -28,18 +28,15 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * The series that a node shows. All are there from the start, whatever has happened, so that a rule on one that is still
- * 0 finds it.
- */
+/** The node's metric registry. All series exist from startup, so that alert rules also find those that are still 0. */
 public final class Metrics implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
-    /** Those of the process itself; a tenth of a second goes by until Java tells of itself. */
+    /** The JVM and process metrics. Registering them takes about 100 ms. */
     private final FutureTask<JvmGcMetrics> ofTheProcess = new FutureTask<>(this::addProcess);
 
-    /** Nobody has to wait for the series of the process but who reads them. */
+    /** Registers the JVM metrics in the background, so that only the first scrape waits for them. */
     public Metrics() {
         Threads.daemon("metrics-process", ofTheProcess).start();
     }
@@ -61,7 +58,7 @@ public final class Metrics implements AutoCloseable {
         try {
             return ofTheProcess.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("Java doesn't tell of itself", e.getCause());
+            throw new IllegalStateException("cannot register JVM metrics", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted");
@@ -69,23 +66,23 @@ public final class Metrics implements AutoCloseable {
     }
 
     /**
-     * Adds something that goes up and down.
+     * Registers a gauge.
      *
-     * @param name as Prometheus shows it
-     * @param labels names and values, by turns
+     * @param name the Prometheus name
+     * @param labels alternating names and values
      */
     public void gauge(String name, String meaning, Supplier<? extends Number> value, String... labels) {
         Gauge.builder(name, value::get).description(meaning).tags(labels).register(registry);
     }
 
     /**
-     * Adds something that goes up only.
+     * Registers a counter.
      *
-     * @param name as Prometheus shows it, without {@code _total}
-     * @param labels names and values, by turns
+     * @param name the Prometheus name, without {@code _total}
+     * @param labels alternating names and values
      */
     public void counter(String name, String meaning, LongSupplier value, String... labels) {
-        // Counted objects are held weakly there: this one lives as long as it is asked.
+        // Micrometer references the state object weakly, so pass this registry, which outlives the counter.
         FunctionCounter.builder(name, this, self -> value.getAsLong())
                 .description(meaning)
                 .tags(labels)
@@ -93,9 +90,9 @@ public final class Metrics implements AutoCloseable {
     }
 
     /**
-     * Adds a text, as the label of a series that is always 1.
+     * Registers an info metric: a series with the value 1 and a text label.
      *
-     * @param name as Prometheus shows it, without {@code _info}
+     * @param name the Prometheus name, without {@code _info}
      */
     public void info(String name, String meaning, String label, Supplier<String> text) {
         Collector collector = () -> InfoSnapshot.builder()
@@ -108,21 +105,19 @@ public final class Metrics implements AutoCloseable {
         registry.getPrometheusRegistry().register(collector);
     }
 
-    /** Adds the series of calls. */
+    /** Registers the call counters and latency histograms. */
     public void calls(CallMeters meters) {
         registry.getPrometheusRegistry().register(new CallSeries(meters));
     }
 
-    /**
-     * Writes all series in a format that Prometheus reads.
-     */
+    /** Writes all series in a format that Prometheus reads. */
     void write(String contentType, OutputStream out) throws IOException {
         process();
         MetricSnapshots all = registry.getPrometheusRegistry().scrape();
         ExpositionFormats.init().findWriter(contentType).write(out, all);
     }
 
-    /** All series of the registry itself as a table for people, in Markdown. */
+    /** Returns the reference table of Tagbahn's own series, in Markdown. */
     public String table() {
         process();
         return SeriesTable.of(registry.getPrometheusRegistry().scrape());

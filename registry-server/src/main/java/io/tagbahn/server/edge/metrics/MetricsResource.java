@@ -27,10 +27,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * {@code /metrics}: the series of a node, in the text format of Prometheus or as OpenMetrics, as the reader prefers.
+ * Serves {@code /metrics} in the Prometheus text format or as OpenMetrics, depending on the Accept header.
  *
- * <p>It is written by a thread of its own and asks no other node and nothing that is registered: it answers when nothing
- * else does.
+ * <p>A scrape runs on a dedicated thread and depends on no other node, so it works while other requests fail.
  */
 public final class MetricsResource implements WebResource, AutoCloseable {
 
@@ -38,10 +37,10 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private static final String OPEN_METRICS_TYPE = OPEN_METRICS + "; version=1.0.0; charset=utf-8";
     private static final String TEXT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    /** Readers that wait; more are refused. */
+    /** The maximum number of queued scrapes. Further ones are rejected. */
     private static final int WAITING_MAX = 16;
 
-    /** What isn't known by then is told as it was known last. */
+    /** How long a scrape waits for the refresh before it uses the previous values. */
     private static final Duration PATIENCE = Duration.ofMillis(200);
 
     private static final int IDLE_SECONDS = 60;
@@ -53,14 +52,14 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("metrics"));
 
-    /** Of the last answer; belongs to the writer. */
+    /** The size of the previous response. Confined to the writer thread. */
     private int lastBytes;
 
     /**
-     * Makes one.
+     * Creates the resource.
      *
-     * @param entry throws where a caller may not read them
-     * @param refresh brings up to date what takes other threads to know; done before each answer
+     * @param entry throws if the caller may not read metrics
+     * @param refresh fetches the values owned by other threads; called before each scrape
      */
     public MetricsResource(Metrics metrics, Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
         this.metrics = metrics;
@@ -74,7 +73,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         return "/metrics";
     }
 
-    /** They are needed most when there is too much. */
+    /** Metrics are needed most during overload. */
     @Override
     public boolean mayBeRefused() {
         return false;
@@ -83,7 +82,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     @Override
     public CompletionStage<WebResponse> answer(WebRequest request) {
         if (!request.path().equals(path())) {
-            throw new NotFound("there is nothing below " + path());
+            throw new NotFound("no resource exists below " + path());
         }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return CompletableFuture.completedFuture(
@@ -104,7 +103,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
             return CompletableFuture.supplyAsync(() -> new WebResponse(200, type, text(type), Map.of()), writer);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new Overloaded(
-                    "too many wait for the metrics", Signal.RETRY_AFTER, Optional.of(Duration.ofSeconds(1))));
+                    "too many concurrent metrics requests", Signal.RETRY_AFTER, Optional.of(Duration.ofSeconds(1))));
         }
     }
 
@@ -119,7 +118,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         return text.written();
     }
 
-    /** An answer while it is written; it isn't copied, and seldom grows: garbage stops all threads. */
+    /** A presized buffer that is sent without copying, to keep garbage collection pauses down. */
     private static final class Text extends ByteArrayOutputStream {
 
         Text(int bytesExpected) {
@@ -131,7 +130,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         }
     }
 
-    /** Whether a list of types, as in RFC 9110 (12.5.1), names OpenMetrics and doesn't rule it out. */
+    /** Returns true if an Accept header (RFC 9110, section 12.5.1) lists OpenMetrics with a quality above 0. */
     private static boolean prefersOpenMetrics(String accepted) {
         for (String range : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
             if (range.strip().startsWith(OPEN_METRICS)

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What the series of a node are called and mean, as documented. */
+/** Generates the manual's table of metrics. */
 final class SeriesTable {
 
     private static final String OURS = "tagbahn_";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a node does, in numbers, as Prometheus reads them. */
+/** The {@code /metrics} endpoint for Prometheus. */
 @NullMarked
 package io.tagbahn.server.edge.metrics;
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The check of an instance as callers send it in JSON. */
+/** Parses the {@code check} object of a registration. */
 final class CheckBody {
 
     private String kind = "";
@@ -26,7 +26,7 @@ final class CheckBody {
 
     private CheckBody() {}
 
-    /** @throws InvalidArgument with a field below {@code check} */
+    /** @throws InvalidArgument for a field under {@code check} */
     static HealthCheck read(JsonReader json) throws IOException {
         CheckBody body = new CheckBody();
         json.object(Map.of(
@@ -65,8 +65,8 @@ final class CheckBody {
             case "TCP" -> new HealthProbe.Tcp();
             case "HTTP" -> new HealthProbe.Http(path, hostHeader);
             case "GRPC" -> new HealthProbe.Grpc(grpcService);
-            case "" -> throw new InvalidArgument("kind", "missing: TCP, HTTP or GRPC");
-            default -> throw new InvalidArgument("kind", "'" + kind + "' is none of TCP, HTTP and GRPC");
+            case "" -> throw new InvalidArgument("kind", "missing; must be one of TCP, HTTP, GRPC");
+            default -> throw new InvalidArgument("kind", "must be one of TCP, HTTP, GRPC, got '" + kind + "'");
         };
     }
 }

@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A registration as callers send it in JSON, before it is known to be whole. */
+/** Parses the JSON bodies of the instance routes: registrations, heartbeats, status overrides and lookups. */
 final class InstanceBody {
 
-    /** Far above what a node takes, whose own limits are told in its own words. */
+    /** Only a memory bound. It is far above the node's own limits, which give better error messages. */
     private static final int TAGS_MAX = 1_000_001;
 
     private static final int ENTRIES_MAX = 10_000;
@@ -49,9 +49,9 @@ final class InstanceBody {
     private InstanceBody() {}
 
     /**
-     * Reads a registration.
+     * Parses a registration.
      *
-     * @param id of the address that it came to; absent where the body may name one
+     * @param id the instance id from the URL; if empty, the body may give one
      */
     static RegisterRequest read(ByteBuffer bytes, Optional<String> id) {
         InstanceBody body = JsonReader.read(bytes, json -> {
@@ -106,7 +106,7 @@ final class InstanceBody {
         try {
             return RegisterMode.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new InvalidArgument("mode", "'" + text + "' is none of replace, add and remove");
+            throw new InvalidArgument("mode", "must be one of replace, add, remove, got '" + text + "'");
         }
     }
 
@@ -116,7 +116,7 @@ final class InstanceBody {
         int mainPort = needed("port", port);
         String named = id;
         if (inAddress.isPresent() && named != null && !named.equals(inAddress.get())) {
-            throw new InvalidArgument("id", "is another one than that of the address; leave it out");
+            throw new InvalidArgument("id", "differs from the id in the URL; omit it from the body");
         }
         Optional<String> given = inAddress.or(() -> Optional.ofNullable(named));
         InstanceId instanceId = given.map(InstanceId::new).orElseGet(() -> InstanceId.of(name, at, mainPort));
@@ -132,7 +132,7 @@ final class InstanceBody {
         return value;
     }
 
-    /** Reads the leases of a heartbeat. */
+    /** Parses the leases of a heartbeat. */
     static List<LeaseRef> leases(ByteBuffer bytes) {
         return JsonReader.read(bytes, json -> {
             LeaseList list = new LeaseList();
@@ -166,14 +166,14 @@ final class InstanceBody {
                 () -> {
                     long number = json.number();
                     if (number < 0) {
-                        throw new InvalidArgument(json.path(), number + " is not within 0..");
+                        throw new InvalidArgument(json.path(), "must be at least 0, got " + number);
                     }
                     lease.generation = number;
                 }));
         return new LeaseRef(needed(at + ".instanceId", lease.id), needed(at + ".generation", lease.generation));
     }
 
-    /** An operator's word. */
+    /** A status override. */
     record StatusWord(InstanceStatus status, Optional<String> reason) {}
 
     private static final class StatusBody {
@@ -191,7 +191,7 @@ final class InstanceBody {
         });
     }
 
-    /** The tags of a lookup. */
+    /** Parses the tags of a lookup. */
     static List<String> tags(ByteBuffer bytes) {
         return JsonReader.read(bytes, json -> {
             TagList list = new TagList();

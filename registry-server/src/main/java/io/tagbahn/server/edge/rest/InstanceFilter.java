@@ -18,10 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Which instances of those that were found are told, and in which order.
+ * Filters and sorts instances according to query parameters.
  *
- * @param metadata each of which an instance has to have
- * @param near the instances nearest to this place come first
+ * @param metadata entries that an instance must all have
+ * @param near sorts instances by distance from this locality
  */
 record InstanceFilter(
         Optional<String> zone,
@@ -33,10 +33,10 @@ record InstanceFilter(
 
     private static final String METADATA = "metadata.";
 
-    /** The parameters that it is read from. */
+    /** The query parameters of a filter. */
     static final Set<String> PARAMETERS = Set.of("zone", "region", "node", "status", METADATA + "*", "near");
 
-    /** These and more. */
+    /** Returns the filter's parameters plus the given ones. */
     static Set<String> and(String... more) {
         Set<String> all = new TreeSet<>(PARAMETERS);
         all.addAll(List.of(more));
@@ -59,12 +59,12 @@ record InstanceFilter(
                 call.near());
     }
 
-    /** In any case, with hyphens or underscores. */
+    /** Parses a status in any letter case, with hyphens or underscores. */
     static InstanceStatus status(String field, String text) {
         try {
             return InstanceStatus.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException e) {
-            throw new InvalidArgument(field, "'" + text + "' is none of up, draining and out-of-service");
+            throw new InvalidArgument(field, "must be one of up, draining, out-of-service, got '" + text + "'");
         }
     }
 
@@ -72,7 +72,7 @@ record InstanceFilter(
         return lets(instance, instance.status());
     }
 
-    /** @param holding the status that holds, whatever the instance says of itself */
+    /** @param holding the effective status, which may differ from the instance's own */
     boolean lets(Instance instance, InstanceStatus holding) {
         Locality at = instance.locality();
         return (zone.isEmpty() || zone.equals(at.zone()))
@@ -88,7 +88,7 @@ record InstanceFilter(
         return ordered(peers.stream().filter(peer -> lets(peer.instance())).toList(), InstanceView::instance);
     }
 
-    /** The nearest first, where a place was given; otherwise as they are. */
+    /** Sorts nearest first if a locality was given; otherwise keeps the order. */
     <T> List<T> ordered(List<T> all, Function<T, Instance> instance) {
         return near.map(place -> all.stream()
                         .sorted(Comparator.comparingInt(

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Instances and their leases: registering, finding, looking at, taking out. */
+/** The routes that register, renew, look up and deregister instances. */
 final class InstanceRoutes {
 
     private static final String INSTANCES = "/v1/instances";
@@ -79,7 +79,7 @@ final class InstanceRoutes {
                         "POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.TAG_DISCOVER, this::lookupOfMany));
     }
 
-    // ------------------------------------------------------------ registering
+    // ------------------------------------------------------------ registration
 
     private CompletionStage<HttpReply> register(HttpCall call) {
         return registry.register(request(call, Optional.of(call.name())), call.context())
@@ -105,9 +105,8 @@ final class InstanceRoutes {
     private CompletionStage<HttpReply> deregister(HttpCall call) {
         InstanceId id = id(call);
         LeaseRef lease = new LeaseRef(id, call.number("generation"));
-        // Who may not look may take out all the same; what comes of it is then told by that alone.
-        // What is not there is taken out all the same, lest a late registration bring it back; it is told that it
-        // wasn't.
+        // A caller without the read scope can still deregister, and never gets a 404. An unknown instance gets a 404
+        // but is deregistered anyway, so that a delayed registration cannot bring it back.
         return registrations
                 .registration(id, call.context())
                 .thenApply(there -> true)
@@ -145,7 +144,7 @@ final class InstanceRoutes {
         LeaseRef lease = new LeaseRef(id, HttpCall.number("generation", call.needed("generation")));
         return registry.heartbeat(List.of(lease), call.context()).thenCompose(result -> {
             if (!result.unknown().isEmpty()) {
-                throw new NotFound("the lease of instance " + id + " is not known: register again");
+                throw new NotFound("unknown lease for instance " + id + "; register again");
             }
             return result.superseded().isEmpty()
                     ? CompletableFuture.completedFuture(HttpReply.nothing())
@@ -153,7 +152,7 @@ final class InstanceRoutes {
         });
     }
 
-    /** Who may not look is told no other generation than its own. */
+    /** Fails with the current generation. A caller without the read scope sees only the generation it sent. */
     private CompletionStage<HttpReply> superseded(LeaseRef lease, CallContext context) {
         return registrations
                 .registration(lease.instanceId(), context)
@@ -171,7 +170,7 @@ final class InstanceRoutes {
                 .thenApply(result -> HttpReply.json(json -> JsonViews.heartbeat(json, result)));
     }
 
-    // ------------------------------------------------------------ finding
+    // ------------------------------------------------------------ lookups
 
     private CompletionStage<HttpReply> instances(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
@@ -236,7 +235,7 @@ final class InstanceRoutes {
         }));
     }
 
-    /** Those of the service that carry each of the tags. */
+    /** Returns the service's instances that have all of the tags. */
     private static DiscoverResult intersection(DiscoverResult of, PeersByTag tagged, List<String> tags) {
         List<InstanceView> left = new ArrayList<>(of.peers());
         for (String tag : tags) {

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body in JSON that is read once, from its beginning to its end, and refused where it holds anything else than what is
- * asked for: unknown fields, fields that come twice, text behind its end. Errors name where, as {@code leases[3].generation}.
+ * A strict streaming parser for request bodies. Rejects unknown fields, duplicate fields and trailing content. Errors
+ * name the path, such as {@code leases[3].generation}.
  */
 final class JsonReader {
 
@@ -31,28 +31,28 @@ final class JsonReader {
         this.parser = parser;
     }
 
-    /** What one value is read by; it stands at the value's first token and leaves it at the last. */
+    /** Reads one value. The parser is at the value's first token on entry, and at its last token on return. */
     @FunctionalInterface
     interface Value<T> {
         T read() throws IOException;
     }
 
-    /** What a body is read by. */
+    /** Reads a whole body. */
     @FunctionalInterface
     interface Body<T> {
         T read(JsonReader json) throws IOException;
     }
 
-    /** What the field of an object is read by. */
+    /** Reads the value of one field. */
     @FunctionalInterface
     interface Field {
         void read() throws IOException;
     }
 
     /**
-     * Reads a body, which lies in an array or is empty.
+     * Parses a body. The buffer must be backed by an array or be empty.
      *
-     * @throws InvalidArgument naming the path of what is wrong
+     * @throws InvalidArgument naming the path of the invalid value
      */
     static <T> T read(ByteBuffer body, Body<T> shape) {
         byte[] bytes = body.hasArray() ? body.array() : new byte[0];
@@ -61,18 +61,18 @@ final class JsonReader {
             JsonReader reader = new JsonReader(parser);
             try {
                 if (parser.nextToken() == null) {
-                    throw new InvalidArgument(BODY, "empty; a JSON object is needed");
+                    throw new InvalidArgument(BODY, "must be a JSON object, got an empty body");
                 }
                 T read = shape.read(reader);
                 if (parser.nextToken() != null) {
-                    throw new InvalidArgument(BODY, "goes on behind its end");
+                    throw new InvalidArgument(BODY, "unexpected content after the JSON value");
                 }
                 return read;
             } catch (JacksonException e) {
                 throw new InvalidArgument(reader.path(), said(e));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // it is in memory
+            throw new UncheckedIOException(e); // cannot happen with an in-memory body
         }
     }
 
@@ -84,7 +84,7 @@ final class JsonReader {
         return e.getOriginalMessage() + where;
     }
 
-    /** Where the reader is, as errors tell it. */
+    /** Returns the path of the current value, for error messages. */
     String path() {
         return path(parser.getParsingContext());
     }
@@ -105,7 +105,7 @@ final class JsonReader {
         return start.isEmpty() ? name : start + "." + name;
     }
 
-    /** Reads an object of these fields, of which any may be missing, or null, which is the same. */
+    /** Reads an object with the given fields. Each is optional, and null counts as absent. */
     void object(Map<String, Field> fields) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -113,7 +113,7 @@ final class JsonReader {
             Field field = fields.get(name);
             if (field == null) {
                 throw new InvalidArgument(
-                        path(), "no such field; there are " + String.join(", ", new TreeSet<>(fields.keySet())));
+                        path(), "unknown field; must be one of " + String.join(", ", new TreeSet<>(fields.keySet())));
             }
             if (parser.nextToken() != JsonToken.VALUE_NULL) {
                 field.read();
@@ -121,14 +121,14 @@ final class JsonReader {
         }
     }
 
-    /** Reads an object whose fields have any names. */
+    /** Reads an object with arbitrary field names. */
     <T> Map<String, T> map(int most, Value<T> value) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         Map<String, T> map = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
             if (map.size() == most) {
-                throw new InvalidArgument(path(), "more than " + most + " fields");
+                throw new InvalidArgument(path(), "must have at most " + most + " fields");
             }
             parser.nextToken();
             map.put(name, value.read());
@@ -137,11 +137,11 @@ final class JsonReader {
     }
 
     <T> List<T> list(int most, Value<T> item) throws IOException {
-        expect(JsonToken.START_ARRAY, "a list");
+        expect(JsonToken.START_ARRAY, "an array");
         List<T> list = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (list.size() == most) {
-                throw new InvalidArgument(path(), "more than " + most + " entries");
+                throw new InvalidArgument(path(), "must have at most " + most + " elements");
             }
             list.add(item.read());
         }
@@ -149,13 +149,13 @@ final class JsonReader {
     }
 
     String text() throws IOException {
-        expect(JsonToken.VALUE_STRING, "a text");
+        expect(JsonToken.VALUE_STRING, "a string");
         return parser.getText();
     }
 
     boolean truth() throws IOException {
         if (parser.currentToken() != JsonToken.VALUE_TRUE && parser.currentToken() != JsonToken.VALUE_FALSE) {
-            throw new InvalidArgument(path(), "is neither true nor false");
+            throw new InvalidArgument(path(), "must be true or false");
         }
         return parser.getBooleanValue();
     }
@@ -163,19 +163,19 @@ final class JsonReader {
     int integer() throws IOException {
         long number = number();
         if (number != (int) number) {
-            throw new InvalidArgument(path(), number + " is out of the range of integers");
+            throw new InvalidArgument(path(), "must fit in a 32-bit integer, got " + number);
         }
         return (int) number;
     }
 
     long number() throws IOException {
-        expect(JsonToken.VALUE_NUMBER_INT, "a whole number");
+        expect(JsonToken.VALUE_NUMBER_INT, "an integer");
         return parser.getLongValue();
     }
 
     private void expect(JsonToken token, String words) {
         if (parser.currentToken() != token) {
-            throw new InvalidArgument(path(), "is not " + words);
+            throw new InvalidArgument(path(), "must be " + words);
         }
     }
 }

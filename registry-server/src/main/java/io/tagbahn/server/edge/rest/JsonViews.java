@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the registry tells, in JSON: each kind of thing has one shape, wherever it stands. */
+/** Writes model types as JSON. Each type has the same representation on every route. */
 final class JsonViews {
 
     private JsonViews() {}
 
-    /** A thing that writes itself in its one shape. */
+    /** Writes one value of a type. */
     @FunctionalInterface
     interface Shape<T> {
         void write(JsonGenerator json, T thing) throws IOException;
@@ -114,7 +114,7 @@ final class JsonViews {
         json.writeEndObject();
     }
 
-    /** Without the names of places that are not known; nothing where none is. */
+    /** Omits unknown parts, and the whole field if all are unknown. */
     private static void locality(JsonGenerator json, Locality locality) throws IOException {
         if (locality.equals(Locality.UNKNOWN)) {
             return;
@@ -191,7 +191,7 @@ final class JsonViews {
         json.writeEndArray();
     }
 
-    /** The fields of an answer by meaning, within an object. */
+    /** Writes the fields of a semantic result into the current object. */
     static void matches(JsonGenerator json, SemanticDiscoverResult found, boolean explained) throws IOException {
         json.writeArrayFieldStart("matches");
         for (SemanticDiscoverResult.Found each : found.found()) {

@@ -20,12 +20,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What there is: names of services, and entries of all kinds. */
+/** The routes that list service names and entries. */
 final class NameRoutes {
 
     private static final Set<String> PAGED = Set.of("prefix", "limit", "cursor");
 
-    /** Pages of entries that are looked through for one page of names. */
+    /** The maximum number of entry pages scanned for one page of service names. */
     private static final int LOOKS_MAX = 20;
 
     private static final int NAMES_DEFAULT = 1_000;
@@ -51,7 +51,7 @@ final class NameRoutes {
     private CompletionStage<HttpReply> services(HttpCall call) {
         int limit = call.integer("limit").orElse(NAMES_DEFAULT);
         if (limit < 1 || limit > 100_000) {
-            throw new InvalidArgument("limit", limit + " is not within 1..100000");
+            throw new InvalidArgument("limit", "must be between 1 and 100000, got " + limit);
         }
         return names(
                         call.parameter("prefix").orElse(""),
@@ -63,7 +63,9 @@ final class NameRoutes {
                 .thenApply(page -> page("services", page));
     }
 
-    /** Goes through entries until there are enough that are plain names; an entry is never split between pages. */
+    /**
+     * Scans entries until it has enough service names. Consumes each page completely, so that its cursor stays valid.
+     */
     private CompletionStage<NamesPage> names(
             String prefix, int limit, Optional<String> cursor, int looksLeft, NamesPage soFar, CallContext context) {
         int wanted = limit - soFar.names().size();
@@ -87,7 +89,7 @@ final class NameRoutes {
         try {
             return Tag.parse(entry) instanceof ServiceName;
         } catch (InvalidArgument e) {
-            return false; // no entry is, but for one from a newer node
+            return false; // only an entry from a newer node can fail to parse
         }
     }
 

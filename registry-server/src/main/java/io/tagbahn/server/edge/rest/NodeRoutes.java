@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The node and its cluster: how they are, who owns what. */
+/** The routes for health probes, node status, members and tag owners. */
 final class NodeRoutes {
 
     private final RegistryService registry;

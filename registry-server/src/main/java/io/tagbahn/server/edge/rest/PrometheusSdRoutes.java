@@ -29,12 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** What Prometheus is to scrape, as its HTTP service discovery reads it: a group of one target for each instance. */
+/** Prometheus HTTP service discovery: one target group per instance. */
 final class PrometheusSdRoutes {
 
     private static final String META = "__meta_tagbahn_";
 
-    /** Pages of registrations that are read for one answer. */
+    /** The maximum number of registration pages read for one response. */
     private static final int PAGES_MAX = 100;
 
     private final DiscoveryService discovery;
@@ -73,7 +73,7 @@ final class PrometheusSdRoutes {
         List<String> tags = call.parameters("tag");
         Optional<String> service = call.parameter("service");
         if (service.isPresent() && !tags.isEmpty()) {
-            throw new InvalidArgument("tag", "either a service or tags are looked for");
+            throw new InvalidArgument("tag", "give either service or tag, not both");
         }
         if (service.isPresent()) {
             return orNone(discovery.discover(service.get(), call.context()).thenApply(found -> {
@@ -99,14 +99,16 @@ final class PrometheusSdRoutes {
         return peers.stream().map(InstanceView::instance).toList();
     }
 
-    /** The format can't say that targets may be missing, and Prometheus would drop them. */
+    /**
+     * Fails on a degraded result: the format cannot mark it as partial, so Prometheus would drop the missing targets.
+     */
     private static void checkWhole(boolean degraded) {
         if (degraded) {
-            throw new NotReady("the targets may be incomplete or stale at the moment", Optional.empty());
+            throw new NotReady("the targets may be incomplete or stale; retry later", Optional.empty());
         }
     }
 
-    /** Nothing to scrape is an answer: with an error, Prometheus would keep to what it knew. */
+    /** Maps "no instances" to an empty list. After an error, Prometheus would keep its old targets. */
     private static CompletionStage<List<Instance>> orNone(CompletionStage<List<Instance>> found) {
         return found.exceptionally(Problems.whereNoPeers(List.of()));
     }
@@ -117,7 +119,7 @@ final class PrometheusSdRoutes {
             checkWhole(page.degraded());
             if (page.nextCursor().isPresent() && pagesLeft == 1) {
                 throw new InvalidArgument(
-                        "service", "there are too many registrations for one answer: ask for a service or for tags");
+                        "service", "too many registrations for one response; filter by service or tag");
             }
             for (RegistrationView each : page.registrations()) {
                 if (each.status() == InstanceStatus.UP) {
@@ -163,7 +165,7 @@ final class PrometheusSdRoutes {
         return labels;
     }
 
-    /** Names of labels are letters, digits and underscores. */
+    /** Prometheus label names may contain only letters, digits and underscores. */
     private static String label(String name) {
         return name.replaceAll("[^a-zA-Z0-9_]", "_");
     }

@@ -30,10 +30,10 @@ public final class RestApi {
         return routes;
     }
 
-    /** The description of it all, as OpenAPI 3.1 has it. */
+    /** Returns the OpenAPI 3.1 document. */
     static ByteBuffer document() {
         return ByteBuffer.wrap(StaticFiles.resource("openapi.json")
-                        .orElseThrow(() -> new IllegalStateException("no openapi.json")))
+                        .orElseThrow(() -> new IllegalStateException("openapi.json is missing from the class path")))
                 .asReadOnlyBuffer();
     }
 }

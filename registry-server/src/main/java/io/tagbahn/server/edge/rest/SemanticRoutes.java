@@ -25,14 +25,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** What tags mean: queries, and the ontologies that answer them. */
+/** The routes for semantic queries and ontologies. */
 final class SemanticRoutes {
 
     private static final String GZIP = "gzip";
     private static final String ONTOLOGIES = "/v1/ontologies";
     private static final String ONTOLOGY = ONTOLOGIES + "/{iri}";
 
-    /** The parameters of a query by meaning. */
+    /** The parameters of a semantic query. */
     static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
 
     private final SemanticService meaning;
@@ -52,13 +52,13 @@ final class SemanticRoutes {
                 new Route("DELETE", ONTOLOGY, Set.of(), Operation.REMOVE_ONTOLOGY, this::remove));
     }
 
-    /** The query that parameters make up. */
+    /** Builds a semantic query from the request's parameters. */
     static MatchQuery query(HttpCall call) {
         List<String> patterns = new ArrayList<>(call.parameters("concept"));
         patterns.addAll(call.parameters("statement"));
         if (patterns.size() != 1) {
             throw new InvalidArgument(
-                    "concept", "one concept or one statement is needed; there are " + patterns.size());
+                    "concept", "exactly one concept or statement is required, got " + patterns.size());
         }
         String field = call.parameters("concept").isEmpty() ? "statement" : "concept";
         try {
@@ -77,7 +77,7 @@ final class SemanticRoutes {
         try {
             return MatchMode.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new InvalidArgument("mode", "'" + text + "' is none of specialise, cover and any");
+            throw new InvalidArgument("mode", "must be one of specialise, cover, any, got '" + text + "'");
         }
     }
 
@@ -113,7 +113,7 @@ final class SemanticRoutes {
                             "etag", tag,
                             "vary", "accept-encoding",
                             "cache-control", "no-cache",
-                            // Text from outside: no browser may take it for a page.
+                            // The document is untrusted, so browsers must not run it as a page.
                             "content-security-policy", "sandbox; default-src 'none'"));
                     packed.contentEncoding().ifPresent(encoding -> headers.put("content-encoding", encoding));
                     if (call.request()

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Files that come with the program, read once: those alone that a list on the class path names, one a line, below the list's
- * own folder. {@code index.html} is also what {@code /} shows; it names the others by whole paths.
+ * Serves static files from the class path, loaded once. Only the files listed in {@code files.txt} are served: one per
+ * line, relative to that file's folder. {@code index.html} is also served at {@code /}, so it must use absolute paths.
  */
 final class StaticFiles {
 
@@ -31,7 +31,7 @@ final class StaticFiles {
     private static final String LIST = "files.txt";
     private static final String FIRST = "index.html";
 
-    /** Nothing from elsewhere, nothing within the page itself that runs, no frame around it. */
+    /** Forbids other origins, inline scripts and framing. */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                     + " font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -52,7 +52,7 @@ final class StaticFiles {
 
     private StaticFiles() {}
 
-    /** Those on the class path; none where there is no list. */
+    /** Loads the console's files, or none if the list is absent. */
     static StaticFiles onClassPath() {
         return in(FOLDER);
     }
@@ -66,8 +66,8 @@ final class StaticFiles {
                 String name = line.strip();
                 if (!name.isEmpty()) {
                     byte[] bytes = resource(folder + name)
-                            .orElseThrow(() -> new IllegalStateException(
-                                    folder + LIST + " names " + name + ", which is not there"));
+                            .orElseThrow(() ->
+                                    new IllegalStateException(folder + LIST + " lists " + name + ", which is missing"));
                     pages.files.put(name, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
                 }
             }
@@ -100,7 +100,7 @@ final class StaticFiles {
         return fixed(path, type, bytes, Map.of("content-security-policy", POLICY, "referrer-policy", "no-referrer"));
     }
 
-    /** A path that always shows the same; who has it already is told so. */
+    /** Returns a route with constant content and an ETag for conditional requests. */
     static Route fixed(String path, String type, ByteBuffer bytes, Map<String, String> more) {
         String tag = "\"" + hash(bytes) + "\"";
         Map<String, String> headers = new LinkedHashMap<>(more);
@@ -123,7 +123,7 @@ final class StaticFiles {
             digest.update(bytes.duplicate());
             return HexFormat.of().formatHex(digest.digest()).substring(0, 32);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is required of every JVM", e);
         }
     }
 }

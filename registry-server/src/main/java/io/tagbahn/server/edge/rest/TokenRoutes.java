@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Tokens: making, listing, revoking. */
+/** The routes that create, list and revoke tokens. */
 final class TokenRoutes {
 
     private static final String TOKENS = "/v1/tokens";
@@ -104,7 +104,7 @@ final class TokenRoutes {
         json.writeEndObject();
     }
 
-    /** What is asked for, while it is read. */
+    /** The fields of a token request, collected during parsing. */
     private static final class Asked {
         private final Set<Scope> scopes = EnumSet.noneOf(Scope.class);
         private List<String> names = List.of();
@@ -142,7 +142,8 @@ final class TokenRoutes {
         try {
             return Scope.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new InvalidArgument(json.path(), "'" + text + "' is none of read, register, operate and ontology");
+            throw new InvalidArgument(
+                    json.path(), "must be one of read, register, operate, ontology, got '" + text + "'");
         }
     }
 

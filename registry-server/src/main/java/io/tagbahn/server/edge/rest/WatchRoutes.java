@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Changes: one answer that waits for them, or a stream of events. */
+/** The routes for watches and the catalog, as a long poll or as server-sent events. */
 final class WatchRoutes {
 
     private final WatchService watches;
@@ -54,7 +54,7 @@ final class WatchRoutes {
         boolean byMeaning = !call.parameters("concept").isEmpty()
                 || !call.parameters("statement").isEmpty();
         if (tags.isEmpty() != byMeaning) {
-            throw new InvalidArgument("tag", "either tags, or one concept or statement, can be watched");
+            throw new InvalidArgument("tag", "give either tags, or one concept or statement");
         }
         if (byMeaning) {
             MatchQuery query = SemanticRoutes.query(call);
@@ -66,7 +66,7 @@ final class WatchRoutes {
         }
         for (String name : SemanticRoutes.QUERY) {
             if (!call.parameters(name).isEmpty()) {
-                throw new InvalidArgument(name, "means nothing where tags are watched");
+                throw new InvalidArgument(name, "does not apply to a tag watch");
             }
         }
         return told(call, (token, wait, context) -> watches.watchTags(tags, token, wait, context), false);
@@ -93,7 +93,7 @@ final class WatchRoutes {
                 .thenApply(told -> HttpReply.json(json -> write(json, told, explained)));
     }
 
-    /** All that decides on how an answer is written. */
+    /** The cache key of an event: everything that determines its JSON. */
     private record Written(WatchService.Told told, boolean explained) {}
 
     private static boolean isChange(WatchService.Told told) {
@@ -114,22 +114,22 @@ final class WatchRoutes {
         json.writeEndObject();
     }
 
-    /** The context of each question that a stream asks: the deadline of its request says nothing of the stream's end. */
+    /** Returns the context of a stream's polls. It drops the request's deadline, which does not limit the stream. */
     private static CallContext lasting(HttpCall call) {
         return CallContext.NONE.withToken(call.context().token());
     }
 
-    /** All that decides on what a stream is told behind an event. */
+    /** The grouping key of a stream: everything except the token that determines its next event. */
     private record Asked(String path, Map<String, List<String>> parameters, CallContext context) {}
 
     private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
-        parameters.remove("token"); // where it began
+        parameters.remove("token"); // only the starting position
         Asked asked = new Asked(call.request().path(), parameters, lasting(call));
         return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(asked, source)));
     }
 
-    // ------------------------------------------------------------ catalogue
+    // ------------------------------------------------------------ catalog
 
     private CompletionStage<HttpReply> catalog(HttpCall call) {
         OptionalInt limit = call.integer("limit");

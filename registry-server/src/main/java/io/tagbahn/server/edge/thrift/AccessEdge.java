@@ -7,12 +7,11 @@ import io.tagbahn.server.service.AccessService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireAccess;
 
-/** The methods of the Thrift API that are about tokens. */
+/** The Thrift methods for access tokens. */
 final class AccessEdge {
 
     private AccessEdge() {}
 
-    /** @param gate that has let the calls in */
     static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
         ThriftMethods service = new ThriftMethods();
         service.method(

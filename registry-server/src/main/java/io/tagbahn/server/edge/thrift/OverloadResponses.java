@@ -5,6 +5,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.rpc.EncodedResponse;
+import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Registry;
@@ -19,13 +20,13 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 
-/** The answers to refused calls, which lie ready for each method that may be refused, and how much each matters. */
+/** The pre-encoded overload responses of one Thrift method, so that shedding a request costs almost nothing. */
 final class OverloadResponses {
 
-    /** Waits that are told, in milliseconds: few, so that their answers can lie ready. */
+    /** The possible retry delays. They are few, so that each response can be encoded in advance. */
     private static final long[] WAITS_MILLIS = {100, 200, 500, 1_000, 2_000, 5_000};
 
-    private static final String WHY = "more calls come than this node can answer; nothing was done";
+    private static final String WHY = AdmissionController.OVERLOADED_MESSAGE;
 
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
@@ -47,7 +48,7 @@ final class OverloadResponses {
             Supplier<R> result, Signal signal, Optional<Duration> retryAfter) {
         R empty = result.get();
         return Optional.of(new EncodedResponse(WireErrors.fail(empty, new Overloaded(WHY, signal, retryAfter))
-                .orElseThrow(() -> new IllegalArgumentException(empty + " declares no Overloaded"))));
+                .orElseThrow(() -> new IllegalArgumentException(empty + " does not declare Overloaded"))));
     }
 
     private static Map<String, OverloadResponses> byMethod() {
@@ -75,27 +76,25 @@ final class OverloadResponses {
         }
     }
 
-    /** Those of a method; absent where it is never refused, as the one that tells a node's status. */
+    /** Returns the responses of a method, or empty if it is never shed. */
     static Optional<OverloadResponses> of(String method) {
         return Optional.ofNullable(BY_METHOD.get(method));
     }
 
-    /** How much its calls matter, before anything is known of the single call. */
     Criticality criticality() {
         return criticality;
     }
 
-    /** Whether how long its calls take tells how busy other nodes are: not where they are long, or wait for a change. */
     boolean feedsConcurrencyLimit() {
         return feedsConcurrencyLimit;
     }
 
-    /** Sends the caller to another node. */
+    /** Returns the response that redirects the caller to another node. */
     Optional<EncodedResponse> elsewhere() {
         return elsewhere;
     }
 
-    /** Has the caller wait for this long, or a little longer. */
+    /** Returns the response with the shortest retry delay of at least {@code millis}, capped at the longest delay. */
     Optional<EncodedResponse> later(double millis) {
         for (int i = 0; i < WAITS_MILLIS.length; i++) {
             if (millis <= WAITS_MILLIS[i]) {

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of the Thrift API that are about what tags mean. */
+/** The Thrift methods for semantic queries and ontologies. */
 final class SemanticEdge {
 
     private final SemanticService meaning;
@@ -41,7 +41,6 @@ final class SemanticEdge {
         this.door = door;
     }
 
-    /** @param door that has let the calls in */
     static RpcService serviceOf(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
         SemanticEdge edge = new SemanticEdge(meaning, ontologies, door);
         ThriftMethods service = new ThriftMethods();
@@ -123,7 +122,7 @@ final class SemanticEdge {
     private CompletionStage<io.tagbahn.thrift.OntologyDocument> get(OntologyQuery query, RpcCall call) {
         Optional<String> encoding = Optional.ofNullable(query.getAcceptEncoding());
         if (encoding.filter(name -> !name.equals("gzip")).isPresent()) {
-            throw new InvalidArgument("acceptEncoding", "'" + encoding.get() + "' is not gzip");
+            throw new InvalidArgument("acceptEncoding", "must be gzip, got '" + encoding.get() + "'");
         }
         return ontologies
                 .get(WireOntology.iri(query.getIri()), encoding.isPresent(), context(query.getContext(), call))

@@ -12,7 +12,7 @@ import io.tagbahn.wire.WireContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The front door as calls over Thrift meet it: they are told in the words of their method that they are refused. */
+/** Applies admission control to Thrift calls. A shed call gets the {@code Overloaded} exception of its method. */
 public final class ThriftAdmission implements AdmissionHook {
 
     private final AdmissionController front;
@@ -27,15 +27,15 @@ public final class ThriftAdmission implements AdmissionHook {
     }
 
     /**
-     * The context of a call as it stands when the call is begun.
+     * Returns the context to execute the call with.
      *
-     * @throws Overloaded as {@link AdmissionController#admitted}
+     * @throws Overloaded see {@link AdmissionController#admitted}
      */
     CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
         return front.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
     }
 
-    /** The same for calls of operators, of which it is written down where they came from. */
+    /** Like {@link #admitted}, and adds the caller's address for the audit log. */
     CallContext operating(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
         return admitted(wire, call).withFrom(AdmissionController.shown(call.peer()));
     }

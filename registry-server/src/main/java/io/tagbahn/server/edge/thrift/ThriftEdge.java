@@ -41,7 +41,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of the Thrift API, each a call of {@link RegistryService}. */
+/**
+ * The public Thrift API. Binds the registration, lookup and cluster methods, and adds those of the other classes here.
+ */
 public final class ThriftEdge {
 
     private final RegistryService registry;
@@ -54,7 +56,7 @@ public final class ThriftEdge {
         this.door = door;
     }
 
-    /** @param door that has let the calls in */
+    /** Returns all methods of the public IDL. */
     public static RpcService serviceOf(Services services, ThriftAdmission door) {
         ThriftEdge edge = new ThriftEdge(services, door);
         ThriftMethods service = new ThriftMethods();
@@ -160,7 +162,7 @@ public final class ThriftEdge {
                         CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))));
     }
 
-    /** Answered in every state and to everybody, so a context that is none counts as none. */
+    /** Status is available to every caller in every phase, so an invalid context is treated as absent. */
     private NodeStatus status(io.tagbahn.thrift.@Nullable CallContext wire) {
         CallContext context;
         try {

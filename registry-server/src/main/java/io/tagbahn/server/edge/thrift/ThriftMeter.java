@@ -14,10 +14,10 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
-/** Counts and times the calls of one method, from when they were read. */
+/** Counts and times the calls of one method, from the moment each was read. */
 public final class ThriftMeter implements RpcService.CallListener {
 
-    /** The field of results that holds the value, in all that Thrift generates. */
+    /** The field id of the return value in every generated result struct. */
     private static final short SUCCESS = 0;
 
     private static final String PROTOCOL = "thrift";
@@ -33,9 +33,9 @@ public final class ThriftMeter implements RpcService.CallListener {
     }
 
     /**
-     * The same methods, metered.
+     * Adds a meter to each method of a service.
      *
-     * @param ticker the one by which calls arrive
+     * @param ticker the time source of the arrival timestamps
      */
     public static RpcService metered(RpcService service, CallMeters meters, LongSupplier ticker) {
         return service.observed(method -> new ThriftMeter(meters, method, ticker));
@@ -47,7 +47,7 @@ public final class ThriftMeter implements RpcService.CallListener {
     }
 
     private <F extends TFieldIdEnum, R extends TBase<R, F>> Outcome outcome(TBase<?, ?> any) {
-        @SuppressWarnings("unchecked") // whatever is generated is a struct of its own kind
+        @SuppressWarnings("unchecked") // every generated struct is a TBase of its own type
         R result = (R) any;
         F success = result.fieldForId(SUCCESS);
         if (success != null && result.isSet(success)) {

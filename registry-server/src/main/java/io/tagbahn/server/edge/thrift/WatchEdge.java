@@ -21,7 +21,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of the Thrift API by which changes are followed. */
+/** The Thrift methods for watches and the catalog. */
 final class WatchEdge {
 
     private final WatchService watches;
@@ -32,7 +32,6 @@ final class WatchEdge {
         this.door = door;
     }
 
-    /** @param door that has let the calls in */
     static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
         WatchEdge edge = new WatchEdge(watches, door);
         ThriftMethods service = new ThriftMethods();
@@ -82,7 +81,7 @@ final class WatchEdge {
             return watches.watchMeaning(meant, WireSemantics.near(semantic), token, wait, context)
                     .thenApply(told -> toWire(told, meant.explain()));
         }
-        throw new InvalidArgument("target", "neither serviceTags nor semantic");
+        throw new InvalidArgument("target", "must set either serviceTags or semantic");
     }
 
     private static WatchResult toWire(WatchService.Told told, boolean explained) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The Thrift protocol's door to the service: generated types come in here and go no further. */
+/** The public Thrift API. Converts generated types to model types, so that the services never see them. */
 @NullMarked
 package io.tagbahn.server.edge.thrift;
 
