@@ -4,6 +4,7 @@ package io.tagbahn.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.server.node.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -155,6 +156,7 @@ final class ServingTest {
                 .contains("WARN")
                 .contains(deprecated.keySet());
         assertThat(serveAnywhere().err()).doesNotContain("deprecated");
+        assertThat(NodeConfig.parse(deprecated)).usingRecursiveComparison().isEqualTo(NodeConfig.defaults());
     }
 
     static Stream<List<String>> wrong() {

@@ -3,19 +3,16 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
-import io.tagbahn.server.node.config.DeprecatedSettings;
 import io.tagbahn.server.node.config.RpcSettings;
 import io.tagbahn.server.node.config.Settings;
-import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
  * Settings of the Thrift server.
  *
  * @param threads event loops; 0 means one per processor, {@value #LOOPS_MAX} at most
- * @param heartbeatPause has no effect; the value of the deprecated setting {@code rpc.heartbeat-pause}
  */
-public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) {
+public record RpcConfig(int threads, RpcLimits limits) {
 
     private static final int LOOPS_MAX = 16;
 
@@ -29,9 +26,6 @@ public record RpcConfig(int threads, RpcLimits limits, Duration heartbeatPause) 
     }
 
     static RpcConfig of(Settings settings) {
-        return new RpcConfig(
-                settings.get(RpcSettings.THREADS),
-                RpcSettings.limits(settings),
-                settings.get(DeprecatedSettings.HEARTBEAT_PAUSE));
+        return new RpcConfig(settings.get(RpcSettings.THREADS), RpcSettings.limits(settings));
     }
 }

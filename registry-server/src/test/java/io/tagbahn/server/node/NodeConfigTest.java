@@ -59,7 +59,7 @@ class NodeConfigTest {
                 .isEqualTo(new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
-        assertThat(config.rpc()).isEqualTo(new RpcConfig(0, RpcLimits.defaults(), Duration.ofMillis(5)));
+        assertThat(config.rpc()).isEqualTo(new RpcConfig(0, RpcLimits.defaults()));
         assertThat(config.rpc().loops(4)).isEqualTo(4);
         assertThat(config.rpc().loops(64)).isEqualTo(16);
     }
@@ -152,8 +152,7 @@ class NodeConfigTest {
                                 64_000,
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(2),
-                                Duration.ofSeconds(3)),
-                        Duration.ofMillis(4)));
+                                Duration.ofSeconds(3))));
     }
 
     static Stream<Setting<?>> numericSettings() {
