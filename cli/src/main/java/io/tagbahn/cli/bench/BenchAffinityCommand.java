@@ -8,7 +8,6 @@ import io.tagbahn.bench.calls.AffinityPlan;
 import io.tagbahn.bench.calls.AffinityReport;
 import io.tagbahn.bench.calls.AffinityRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -89,7 +88,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
                 delay,
                 Duration.ofSeconds(1));
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         List<AffinityRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);

@@ -8,7 +8,6 @@ import io.tagbahn.bench.calls.ChainPlan;
 import io.tagbahn.bench.calls.ChainReport;
 import io.tagbahn.bench.calls.ChainRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -81,7 +80,7 @@ final class BenchChainCommand implements Callable<Integer> {
         ChainPlan plan = new ChainPlan(
                 rate, baseline, slow == null ? defaultSlow : slow, baseline, slowness, Duration.ofSeconds(1));
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         List<ChainRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import io.tagbahn.bench.chaos.Chaos;
 import io.tagbahn.bench.chaos.Finding;
 import io.tagbahn.bench.chaos.NodeStarter;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.command.NodeProcess;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
@@ -117,7 +116,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         check();
         Optional<NodeStarter> previous = previousBuild();
         Path outDir = out;
-        Path folder = outDir == null ? NodeConfigLoader.fresh() : outDir;
+        Path folder = outDir == null ? Folders.temporary() : outDir;
         Chaos.Plan plan =
                 new Chaos.Plan(scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage));
         try {

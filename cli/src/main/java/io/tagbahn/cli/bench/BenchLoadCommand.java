@@ -9,7 +9,6 @@ import io.tagbahn.bench.load.LoadReport;
 import io.tagbahn.bench.load.LoadRow;
 import io.tagbahn.bench.load.Mix;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -156,7 +155,7 @@ final class BenchLoadCommand implements Callable<Integer> {
     public Integer call() {
         LoadPlan plan = plan();
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         List<LoadRow> rows;
         try {
             rows = LoadBench.run(

@@ -9,7 +9,6 @@ import io.tagbahn.bench.overload.OverloadReport;
 import io.tagbahn.bench.overload.OverloadResults;
 import io.tagbahn.bench.overload.OverloadRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -115,7 +114,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
     public Integer call() {
         OverloadPlan plan = plan();
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         OverloadResults results;
         try {
             results = OverloadBench.run(plan, data, InstantSource.system().millis(), environment::printStatus);

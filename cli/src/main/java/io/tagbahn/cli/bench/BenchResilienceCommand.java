@@ -9,7 +9,6 @@ import io.tagbahn.bench.calls.ResiliencePlan;
 import io.tagbahn.bench.calls.ResilienceReport;
 import io.tagbahn.bench.calls.ResilienceRow;
 import io.tagbahn.bench.plot.Figure;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -85,7 +84,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
                 ? ResiliencePlan.quick(policies, backends, rate, duration)
                 : ResiliencePlan.full(policies, backends, rate, duration);
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         List<ResilienceRow> rows;
         try {
             ProgressLine progress = new ProgressLine(environment);

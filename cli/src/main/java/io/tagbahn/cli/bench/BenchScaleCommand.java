@@ -13,7 +13,6 @@ import io.tagbahn.bench.scale.ScalePlan;
 import io.tagbahn.bench.scale.ScaleReport;
 import io.tagbahn.bench.scale.ScaleResults;
 import io.tagbahn.bench.scale.Setup;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -109,7 +108,7 @@ final class BenchScaleCommand implements Callable<Integer> {
     public Integer call() {
         ScalePlan plan = plan();
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         ScaleResults results;
         try {
             results = ScaleBench.run(

@@ -10,7 +10,6 @@ import io.tagbahn.bench.thesis.ThesisBench;
 import io.tagbahn.bench.thesis.ThesisPlan;
 import io.tagbahn.bench.thesis.ThesisReport;
 import io.tagbahn.bench.thesis.ThesisRow;
-import io.tagbahn.cli.command.NodeConfigLoader;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Folders;
@@ -103,7 +102,7 @@ final class BenchThesisCommand implements Callable<Integer> {
     public Integer call() {
         ThesisPlan plan = plan();
         environment.stop().enableGracefulStop();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         List<ThesisRow> rows;
         try (ReusedProcesses clusters = new ReusedProcesses(data)) {
             ProgressLine progress = new ProgressLine(environment);

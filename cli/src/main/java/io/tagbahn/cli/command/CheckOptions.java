@@ -25,8 +25,8 @@ final class CheckOptions {
     @Option(
             names = "--check",
             paramLabel = "CHECK",
-            description = "Have the registry probe the instance: tcp, http=/PATH or "
-                    + "grpc[=SERVICE]. Lookups skip it while it is unhealthy.")
+            description = "Probe the instance with tcp, http=/PATH or grpc[=SERVICE]. Lookups skip it while it"
+                    + " is unhealthy.")
     private @Nullable String check;
 
     @Option(

@@ -10,14 +10,13 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.security.KeyFolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -103,7 +102,7 @@ public final class ClusterCommand implements Callable<Integer> {
         check();
         environment.stop().enableGracefulStop();
         Path named = directory;
-        Path data = named == null ? NodeConfigLoader.fresh() : named;
+        Path data = named == null ? Folders.temporary() : named;
         boolean graceful = false;
         try {
             int exitCode = run(data);
@@ -127,7 +126,7 @@ public final class ClusterCommand implements Callable<Integer> {
                     "--base-port " + basePort + ": the ports of " + count + " nodes must be between 1 and " + PORT_MAX);
         }
         if (replicas != null) {
-            NodeConfig.parse(Map.of("cluster.replicas", replicas));
+            ClusterSettings.REPLICAS.parse(replicas);
         }
     }
 

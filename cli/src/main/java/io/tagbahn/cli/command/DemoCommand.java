@@ -15,6 +15,8 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +32,12 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn demo}. */
 @Command(
         name = "demo",
-        description =
-                "Run the thesis's case study: start three local nodes, register five tags, search for horror works in the"
-                        + " registry and with Jena in the client, and explain the matches.",
+        description = {
+            "Run the thesis's case study on three local nodes.",
+            "",
+            "Registers five tags, searches for horror works in the registry and with Jena in the client, and explains"
+                    + " the matches."
+        },
         footer = {"", "Example:", "  tagbahn demo --keep"})
 public final class DemoCommand implements Callable<Integer> {
 
@@ -55,7 +60,7 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() {
         environment.stop().enableGracefulStop();
         CaseStudy study = CaseStudy.load();
-        Path data = NodeConfigLoader.fresh();
+        Path data = Folders.temporary();
         try (Node first = start(data, "node-1", "");
                 Node second = start(data, "node-2", first.advertised().toString());
                 Node third = start(data, "node-3", first.advertised().toString())) {
@@ -76,16 +81,16 @@ public final class DemoCommand implements Callable<Integer> {
 
     private static Node start(Path data, String id, String seed) {
         return Node.start(NodeConfig.parse(Map.of(
-                "node.id",
+                NodeSettings.ID.key(),
                 id,
-                "node.listen",
+                NodeSettings.LISTEN.key(),
                 "127.0.0.1:0",
-                "cluster.seeds",
+                ClusterSettings.SEEDS.key(),
                 seed,
                 // All nodes stop together, so there is no node to hand data over to.
-                "cluster.handover",
+                ClusterSettings.HANDOVER.key(),
                 "1ms",
-                NodeConfigLoader.DATA_DIRECTORY,
+                NodeSettings.DATA_DIR.key(),
                 data.resolve(id).toString())));
     }
 

@@ -3,6 +3,8 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.command.DiscoveryReport.Found;
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.terms.TagArgument;
@@ -38,8 +40,11 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn discover}. */
 @Command(
         name = "discover",
-        description = "Find hosts by name, by exact tag, or by meaning (--concept, --statement). Results are listed in"
-                + " that order.",
+        description = {
+            "Find instances by name, tag, concept or statement.",
+            "",
+            "If several are given, the results are listed in that order."
+        },
         footer = {
             "",
             "Exits with 1 if nothing is found.",
@@ -99,7 +104,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(names = "--tag", paramLabel = "TAG", description = "Find this exact tag. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--name", paramLabel = "N", description = "Find the service with this name.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Find the service with this name.")
     private @Nullable String name;
 
     @Option(
@@ -124,12 +129,14 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(names = "--subjects", description = "With --concept, also find statements whose subject matches.")
     private boolean subjects;
 
+    @HelpGroup(Section.INFERENCE)
     @Option(
             names = "--infer",
             paramLabel = "WHERE",
             description = "registry: infer in the registry (default). client: fetch all tags and infer locally.")
     private @Nullable Inference inference;
 
+    @HelpGroup(Section.INFERENCE)
     @Option(
             names = "--ontology",
             paramLabel = "FILE",

@@ -5,6 +5,8 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.security.KeyFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +18,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,7 @@ public final class KeysCommand implements Callable<Integer> {
             throw new UsageError("missing arguments; expected init|add|rotate DIR");
         }
         for (String node : nodes) {
-            NodeConfig.parse(Map.of("node.id", node)); // fail now rather than when the node starts
+            NodeSettings.ID.parse(node); // fail now rather than when the node starts
         }
         if (cluster != null && what != Action.INIT) {
             throw new UsageError("--cluster is only valid with 'keys init'");
@@ -116,7 +117,7 @@ public final class KeysCommand implements Callable<Integer> {
 
     private void init(Path keys) throws IOException {
         String name = cluster == null ? NodeConfig.defaults().cluster().name() : cluster;
-        NodeConfig.parse(Map.of("cluster.name", name));
+        ClusterSettings.NAME.parse(name);
         try {
             printPaths(KeyFolder.create(keys, name, nodes, new SecureRandom()));
         } catch (FileAlreadyExistsException e) {

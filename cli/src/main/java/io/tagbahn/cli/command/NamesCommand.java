@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "names",
         description = "List all service names and tags, in UTF-8 byte order.",
-        footer = {"", "Example:", "  tagbahn names --prefix-filter http://example.org/ --limit 20"})
+        footer = {"", "Example:", "  tagbahn names --prefix-filter https://shop.example/ --limit 20"})
 public final class NamesCommand implements Callable<Integer> {
 
     /** Each page is printed before the next is fetched. */

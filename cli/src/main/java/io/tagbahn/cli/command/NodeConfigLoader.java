@@ -2,13 +2,13 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Folders;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.config.Settings;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,9 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a node's configuration from a file, {@code --set} and options, in increasing order of precedence. */
-public final class NodeConfigLoader {
-
-    static final String DATA_DIRECTORY = "node.data-dir";
+final class NodeConfigLoader {
 
     private NodeConfigLoader() {}
 
@@ -48,7 +46,9 @@ public final class NodeConfigLoader {
         all.putAll(options);
         all.values().removeIf(String::isEmpty); // an empty value selects the default
         NodeConfig config = NodeConfig.parse(all);
-        return all.containsKey(DATA_DIRECTORY) ? config : config.withDataDirectory(dataDirectory(config, environment));
+        return all.containsKey(NodeSettings.DATA_DIR.key())
+                ? config
+                : config.withDataDirectory(dataDirectory(config, environment));
     }
 
     private static Map<String, String> fromFile(Path file) {
@@ -70,7 +70,7 @@ public final class NodeConfigLoader {
     private static Path dataDirectory(NodeConfig config, Environment environment) {
         int port = config.listen().port();
         if (port == 0) {
-            return fresh();
+            return Folders.temporary(); // a node on an ephemeral port has no lasting identity
         }
         Path states = environment
                 .variable("XDG_STATE_HOME")
@@ -78,15 +78,6 @@ public final class NodeConfigLoader {
                 .filter(Path::isAbsolute) // the XDG specification says to ignore relative paths
                 .orElseGet(() -> home(environment).resolve(".local").resolve("state"));
         return states.resolve("tagbahn").resolve(Integer.toString(port));
-    }
-
-    /** Creates a temporary directory, for example for a node on an ephemeral port, which has no lasting identity. */
-    public static Path fresh() {
-        try {
-            return Files.createTempDirectory("tagbahn-");
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
-        }
     }
 
     private static Path home(Environment environment) {

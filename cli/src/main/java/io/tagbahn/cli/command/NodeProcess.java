@@ -167,7 +167,8 @@ public final class NodeProcess {
 
     /** Describes how the process exited. */
     public String exitSummary() {
-        return "node " + id + " (pid " + process.pid() + ") exited with code " + process.exitValue() + "; see " + log;
+        return "node " + id + " (pid " + process.pid() + ") stopped with exit code " + process.exitValue() + "; see "
+                + log;
     }
 
     /** Kills the process without letting it leave the cluster. */
@@ -176,10 +177,10 @@ public final class NodeProcess {
     }
 
     /** Stops the node gracefully. Kills it and returns false after the timeout. */
-    boolean stop(Duration longest) {
+    boolean stop(Duration timeout) {
         process.destroy();
         try {
-            if (process.waitFor(longest.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 return true;
             }
         } catch (InterruptedException e) {

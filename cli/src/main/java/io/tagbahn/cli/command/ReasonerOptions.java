@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import io.tagbahn.cli.console.HelpGroup;
+import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.Reasoning;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that select a Jena reasoner and its limits. */
+@HelpGroup(Section.INFERENCE)
 final class ReasonerOptions {
 
     private static final String REASONER = "--reasoner";

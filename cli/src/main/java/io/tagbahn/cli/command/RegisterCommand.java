@@ -6,6 +6,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.terms.TagArgument;
 import io.tagbahn.cli.terms.TagsFile;
 import io.tagbahn.cli.terms.TermExpander;
@@ -152,7 +153,7 @@ public final class RegisterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (ttl.compareTo(LEASE_MIN) < 0 || ttl.compareTo(LEASE_MAX) > 0) {
-            throw new InvalidArgument("--ttl", "must be between 1s and 24h, got " + ttl.toMillis() + "ms");
+            throw new InvalidArgument("--ttl", "must be between 1s and 24h, got " + UsageError.format(ttl));
         }
         Instance instance = instance();
         List<Tag> all = allTags();

@@ -4,6 +4,7 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.HostPort;
@@ -58,8 +59,7 @@ public final class RegistryOptions {
         if (bound.filter(chosen -> chosen.compareTo(TIMEOUT_MIN) < 0 || chosen.compareTo(TIMEOUT_MAX) > 0)
                 .isPresent()) {
             throw new InvalidArgument(
-                    "--timeout",
-                    "must be between 1ms and 10m, got " + bound.orElseThrow().toMillis() + "ms");
+                    "--timeout", "must be between 1ms and 10m, got " + UsageError.format(bound.orElseThrow()));
         }
         return bound;
     }

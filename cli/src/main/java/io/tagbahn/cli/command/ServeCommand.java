@@ -8,6 +8,8 @@ import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,15 +129,17 @@ public final class ServeCommand implements Callable<Integer> {
 
     private Map<String, String> options() {
         Map<String, String> options = new LinkedHashMap<>();
-        put(options, "node.id", id);
-        put(options, "node.listen", listen);
-        put(options, "node.advertise", advertise);
+        put(options, NodeSettings.ID.key(), id);
+        put(options, NodeSettings.LISTEN.key(), listen);
+        put(options, NodeSettings.ADVERTISE.key(), advertise);
         if (!seeds.isEmpty()) {
-            options.put("cluster.seeds", seeds.stream().map(HostPort::toString).collect(Collectors.joining(",")));
+            options.put(
+                    ClusterSettings.SEEDS.key(),
+                    seeds.stream().map(HostPort::toString).collect(Collectors.joining(",")));
         }
-        put(options, "cluster.replicas", replicas);
-        put(options, "cluster.keys-dir", keys);
-        put(options, NodeConfigLoader.DATA_DIRECTORY, dataDirectory);
+        put(options, ClusterSettings.REPLICAS.key(), replicas);
+        put(options, ClusterSettings.KEYS_DIR.key(), keys);
+        put(options, NodeSettings.DATA_DIR.key(), dataDirectory);
         return options;
     }
 

@@ -21,6 +21,7 @@ import io.tagbahn.model.TokenRequest;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenText;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -188,7 +189,7 @@ public final class TokenCommand implements Callable<Integer> {
             destination.check();
             Map<String, String> options = new HashMap<>();
             if (dataDirectory != null) {
-                options.put(NodeConfigLoader.DATA_DIRECTORY, dataDirectory);
+                options.put(NodeSettings.DATA_DIR.key(), dataDirectory);
             }
             NodeConfig node = NodeConfigLoader.read(config, List.of(), options, environment);
             Token.Made made = Token.bootstrap(Optional.ofNullable(ttl), Instant.now(), new SecureRandom());
@@ -218,7 +219,7 @@ public final class TokenCommand implements Callable<Integer> {
                 "",
                 "Examples:",
                 "  tagbahn token create --scope read",
-                "  tagbahn token create --scope read,register --name orders --concept http://example.org/shop#Order"
+                "  tagbahn token create --scope read,register --name orders --concept https://shop.example/ns#Order"
             })
     public static final class Create implements Callable<Integer> {
 

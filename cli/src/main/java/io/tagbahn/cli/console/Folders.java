@@ -14,6 +14,15 @@ public final class Folders {
 
     private Folders() {}
 
+    /** Creates a temporary directory. */
+    public static Path temporary() {
+        try {
+            return Files.createTempDirectory("tagbahn-");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
+        }
+    }
+
     /** Writes a file, creating its directory if needed. */
     public static void write(Path file, String text) {
         try {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import java.time.Duration;
+import java.util.Locale;
+
 /** A usage error that the option parser cannot detect. The message says how to fix it. */
 public final class UsageError extends RuntimeException {
 
@@ -8,5 +11,10 @@ public final class UsageError extends RuntimeException {
 
     public UsageError(String message) {
         super(message, null, false, false);
+    }
+
+    /** Formats a duration for a message, such as {@code 25h} or {@code 0.5s}. */
+    public static String format(Duration duration) {
+        return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

@@ -22,8 +22,8 @@ public final class TermOptions {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX=IRI",
-            description = "Declare a prefix for PREFIX:NAME; '=IRI' declares the one for :NAME. "
-                    + "Repeatable. rdf, rdfs, owl, xsd and skos are predeclared.")
+            description = "Declare a prefix; '=IRI' declares the empty one. Repeatable. rdf, rdfs, owl, xsd and skos"
+                    + " are predeclared.")
     private List<String> prefixes = new ArrayList<>();
 
     @Option(
