@@ -42,6 +42,8 @@ final class BenchIT {
                 "1,2",
                 "--runs",
                 "1",
+                "--cold-runs",
+                "0",
                 "--samples",
                 "1",
                 "--warm-up",
@@ -82,6 +84,10 @@ final class BenchIT {
                             Stream.of("T2 single", "T2 batch30", "T2 multi", "T3 single", "T3 multi", "T4 multi")
                                     .flatMap(row -> Stream.of(row + " 1", row + " 2"))
                                     .toList());
+            JsonObject first = document.getAsJsonArray("rows").get(0).getAsJsonObject();
+            assertThat(first.get("thesisMillis").getAsDouble()).isEqualTo(2185.8);
+            assertThat(first.get("coldJvmMeanMillis").isJsonNull()).isTrue();
+            assertThat(document.get("conclusion").getAsString()).startsWith("Multi-tag registration is ");
             assertThat(bench.err()).contains("run 1 of 1: 2 nodes, k = 2");
         }
         for (String file :
@@ -277,6 +283,7 @@ final class BenchIT {
                 "thesis --nodes 2,x",
                 "thesis --replicas 99",
                 "thesis --runs 0",
+                "thesis --cold-runs -1",
                 "load --operation lookup",
                 "load --rate 0",
                 "load --sweep --rate 5",

@@ -25,11 +25,18 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
 
     private final Path folder;
     private final List<JavaProcess> processes = new ArrayList<>();
+    private final List<String> jvmArguments = new ArrayList<>(JavaProcess.AS_A_NODE);
     private int clusters;
 
     /** @param folder for the nodes' data and logs */
     public ReusedProcesses(Path folder) {
+        this(folder, List.of());
+    }
+
+    /** Like {@link #ReusedProcesses(Path)}, with additional arguments for every JVM. */
+    public ReusedProcesses(Path folder, List<String> moreJvmArguments) {
         this.folder = folder;
+        jvmArguments.addAll(moreJvmArguments);
     }
 
     /**
@@ -70,8 +77,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
 
     private JavaProcess process(int number) throws IOException {
         Path log = Files.createDirectories(folder).resolve("process-" + number + ".log");
-        return JavaProcess.start(
-                JavaProcess.AS_A_NODE, ReusedNode.class, List.of(), ProcessBuilder.Redirect.to(log.toFile()));
+        return JavaProcess.start(jvmArguments, ReusedNode.class, List.of(), ProcessBuilder.Redirect.to(log.toFile()));
     }
 
     private static Path folderOf(Path cluster, int number) {

@@ -4,7 +4,7 @@ package io.tagbahn.bench.plot;
 import java.math.BigDecimal;
 import java.math.MathContext;
 
-/** A figure with as many digits as a measurement is good for: three. */
+/** Rounds measurements to three significant digits. */
 public final class Figure {
 
     private Figure() {}

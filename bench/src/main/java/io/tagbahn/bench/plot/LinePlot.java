@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lines through points, on scales in powers of ten: what stays as it is lies level, what grows in proportion rises by as
- * many powers as it goes to the right.
+ * A line chart with two logarithmic axes: a constant is level, and linear growth has slope 1.
  *
- * @param across what the points' places across are
- * @param unit of their heights
+ * @param across the label of the x axis
+ * @param unit the label of the y axis
  */
 public record LinePlot(String title, String across, String unit, List<Line> lines) {
 
@@ -30,7 +29,7 @@ public record LinePlot(String title, String across, String unit, List<Line> line
         }
     }
 
-    /** Both above zero; a height of zero is drawn at the foot. */
+    /** A point with a positive x. A height of zero is drawn at the bottom of the axis. */
     public record Point(double across, double height) {}
 
     public LinePlot {

@@ -4,7 +4,7 @@ package io.tagbahn.bench.plot;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 
-/** An upright axis in powers of ten: differences of a hundredfold stay readable. */
+/** A vertical logarithmic axis. */
 final class LogAxis {
 
     private final double top;
@@ -13,9 +13,9 @@ final class LogAxis {
     private final int highest;
 
     /**
-     * @param top where the highest power of ten is drawn
-     * @param bottom where the lowest is
-     * @param values that it has to hold; those that are not above zero are left out
+     * @param top the y coordinate of the highest power of ten
+     * @param bottom the y coordinate of the lowest
+     * @param values the values to cover; those that are not positive are ignored
      */
     LogAxis(double top, double bottom, DoubleStream values) {
         this.top = top;
@@ -30,7 +30,7 @@ final class LogAxis {
         return bottom - share * (bottom - top);
     }
 
-    /** Draws a line and a number for each power of ten. */
+    /** Draws a grid line and a label for each power of ten. */
     void draw(Svg svg, double left, double right, String unit) {
         for (int power = lowest; power <= highest; power++) {
             double value = Math.pow(10, power);

@@ -3,13 +3,13 @@ package io.tagbahn.bench.plot;
 
 import java.util.List;
 
-/** An HTML page that needs nothing else: no script, no network. */
+/** Builds a self-contained HTML page, without scripts or external resources. */
 public final class Page {
 
     private static final String STYLE =
             "body{font-family:sans-serif;max-width:60em;margin:2em auto;padding:0 1em;color:#222}"
                     + "table{border-collapse:collapse;margin:1em 0}td,th{padding:.2em .7em;border-bottom:1px solid #ddd;"
-                    + "text-align:right}svg{max-width:100%;height:auto;margin:1em 0}p{line-height:1.5}";
+                    + "text-align:right}svg{max-width:100%;height:auto;margin:1em 0}p{line-height:1.5}pre{white-space:pre-wrap}";
 
     private final StringBuilder text = new StringBuilder();
 
@@ -29,13 +29,19 @@ public final class Page {
         return this;
     }
 
-    /** A plot as one of this package draws it. */
+    /** Adds lines of text and keeps their indentation. */
+    public Page preformatted(List<String> lines) {
+        text.append("<pre>").append(Svg.escaped(String.join("\n", lines))).append("</pre>\n");
+        return this;
+    }
+
+    /** Adds an SVG document drawn by this package. It is not escaped. */
     public Page plot(String svg) {
         text.append(svg);
         return this;
     }
 
-    /** @param rows the first one is the head */
+    /** Adds a table whose first row is the header. */
     public Page table(List<List<String>> rows) {
         text.append("<table>\n");
         String cell = "th";

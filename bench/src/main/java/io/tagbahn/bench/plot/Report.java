@@ -4,33 +4,47 @@ package io.tagbahn.bench.plot;
 import java.util.List;
 import java.util.Map;
 
-/** What was measured, for people, spreadsheets and browsers. */
+/** The results of a benchmark as text, CSV, SVG and HTML. The first row of every table is its header. */
 public interface Report {
 
-    /** The main table: rows of texts without commas, the first one the head. */
+    /** Lines that state the main result. They are printed first. */
+    default List<String> conclusion() {
+        return List.of();
+    }
+
+    /** A short table of the most important figures, printed before the main table; empty for none. */
+    default List<List<String>> overview() {
+        return List.of();
+    }
+
+    /** Lines that explain the overview's columns. */
+    default List<String> legend() {
+        return List.of();
+    }
+
+    /** The main table. Cells must not contain commas. */
     List<List<String>> table();
 
-    /** Tables besides, by names that are good for files. */
+    /** Further tables, by file name. */
     default Map<String, List<List<String>>> moreTables() {
         return Map.of();
     }
 
-    /** SVG documents by names that are good for files. */
+    /** SVG documents, by file name. */
     Map<String, String> plots();
 
     /**
-     * A page with all of it that needs nothing else.
+     * Renders the whole report as a self-contained page.
      *
-     * @param machine what it ran on, in words
+     * @param machine a description of the machine that ran the benchmark
      */
     String html(String machine);
 
-    /** The main table as spreadsheets read it. */
+    /** The main table as CSV. */
     default String csv() {
         return csv(table());
     }
 
-    /** A table as spreadsheets read it. */
     static String csv(List<List<String>> table) {
         StringBuilder csv = new StringBuilder();
         table.forEach(row -> csv.append(String.join(",", row)).append('\n'));

@@ -3,7 +3,7 @@ package io.tagbahn.bench.plot;
 
 import java.util.Locale;
 
-/** An SVG document that is being drawn. */
+/** Builds an SVG document. */
 final class Svg {
 
     private final StringBuilder text = new StringBuilder();
@@ -49,7 +49,7 @@ final class Svg {
                 String.format(Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"/>%n", x, y, colour));
     }
 
-    /** @param anchor where x is: start, middle or end of the text */
+    /** Draws text whose {@code anchor} (start, middle or end) is at x. */
     void text(double x, double y, String anchor, String words) {
         text.append(String.format(
                 Locale.ROOT,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Plots as SVG, which browsers show without anything else. */
+/** Benchmark reports: tables, SVG plots and self-contained HTML pages. */
 @NullMarked
 package io.tagbahn.bench.plot;
 

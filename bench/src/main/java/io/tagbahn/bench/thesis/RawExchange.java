@@ -17,15 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * So many bytes there and so many back, over one connection of Netty between two threads, without any protocol: what is
- * left of the floor without Thrift. For one caller at a time.
+ * Exchanges a given number of bytes over one Netty connection without any protocol: the echo's cost without Thrift. Not
+ * thread-safe.
  */
-// What fails shows as an exchange that doesn't end in time.
+// A failed write shows up as a timeout of the exchange.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RawExchange implements AutoCloseable {
 
-    private static final int WARMING = 2_000;
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int WARM_UP_EXCHANGES = 2_000;
+    private static final int TIMEOUT_SECONDS = 20;
 
     private final EventLoops loops;
     private final Side server = new Side();
@@ -50,17 +50,17 @@ final class RawExchange implements AutoCloseable {
                 .connect(acceptor.localAddress())
                 .syncUninterruptibly()
                 .channel();
-        for (int i = 1; i <= WARMING; i++) {
+        for (int i = 1; i <= WARM_UP_EXCHANGES; i++) {
             exchange(10 * i, 10 * i);
         }
     }
 
-    /** Returns when the answer is there; both are of one byte at least. */
-    void exchange(int bytesThere, int bytesBack) {
-        server.expect(bytesThere).thenAccept(channel -> send(channel, bytesBack));
-        CompletableFuture<Channel> answered = client.expect(bytesBack);
-        connection.eventLoop().execute(() -> send(connection, bytesThere));
-        answered.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    /** Blocks until the response has arrived. Both sizes must be at least one byte. */
+    void exchange(int requestBytes, int responseBytes) {
+        server.expect(requestBytes).thenAccept(channel -> send(channel, responseBytes));
+        CompletableFuture<Channel> answered = client.expect(responseBytes);
+        connection.eventLoop().execute(() -> send(connection, requestBytes));
+        answered.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private static void send(Channel channel, int bytes) {
@@ -72,23 +72,23 @@ final class RawExchange implements AutoCloseable {
         loops.close();
     }
 
-    /** One end of the connection, which counts what comes. */
+    /** One end of the connection, which counts the bytes received. */
     private static final class Side extends SimpleChannelInboundHandler<ByteBuf> {
 
-        private CompletableFuture<Channel> whole = new CompletableFuture<>();
+        private CompletableFuture<Channel> received = new CompletableFuture<>();
         private int bytesLeft;
 
         synchronized CompletableFuture<Channel> expect(int bytes) {
             bytesLeft = bytes;
-            whole = new CompletableFuture<>();
-            return whole;
+            received = new CompletableFuture<>();
+            return received;
         }
 
         @Override
         protected synchronized void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
             bytesLeft -= bytes.readableBytes();
             if (bytesLeft == 0) {
-                whole.complete(context.channel());
+                received.complete(context.channel());
             }
         }
     }

@@ -4,18 +4,18 @@ package io.tagbahn.bench.thesis;
 import java.util.Arrays;
 
 /**
- * What several times come to.
+ * Summary statistics of a set of timings.
  *
- * @param stdevMillis of a sample; 0 where there is but one
+ * @param stdevMillis the sample standard deviation; 0 for a single timing
  */
 public record Summary(int samples, double meanMillis, double medianMillis, double p95Millis, double stdevMillis) {
 
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** @throws IllegalArgumentException where there is none */
+    /** Summarizes at least one timing. */
     static Summary ofNanos(long[] nanos) {
         if (nanos.length == 0) {
-            throw new IllegalArgumentException("no times");
+            throw new IllegalArgumentException("no timings");
         }
         double[] millis = Arrays.stream(nanos)
                 .sorted()

@@ -7,16 +7,17 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * What is to be measured.
+ * The clusters and the input to measure, and the number of warm runs.
  *
- * @param nodes sizes of clusters
- * @param replicas nodes that hold each entry; more than a cluster has are all of them
- * @param runs with each pair of them; each on a cluster of its own
- * @param samplesPerRun times that each run takes of every experiment, after its warm-up
- * @param warmUp how long clusters are used before anything is measured: a JVM compiles what it runs often
- * @param tags that are registered; their first hundred are looked up
+ * @param nodes cluster sizes
+ * @param replicas replica counts; a count above the cluster size means all nodes
+ * @param runs warm runs per size and replica count, each on a new cluster
+ * @param samplesPerRun timings of each experiment per run, after a first one that is reported separately
+ * @param warmUp how long the JVMs run the experiments before the first measurement
+ * @param tags the tags to register; the first hundred are also looked up
  */
 public record ThesisPlan(
         List<Integer> nodes, List<Integer> replicas, int runs, int samplesPerRun, Duration warmUp, List<Tag> tags) {
@@ -24,8 +25,11 @@ public record ThesisPlan(
     public static final int NODES_MAX = 20;
     public static final int RUNS_MAX = 1_000;
 
-    /** Registrations of single names in flight at once; nodes read no more from one connection. */
+    /** Single names are registered in parallel, and a node accepts no more pending calls per connection. */
     public static final int TAGS_MAX = 1_000;
+
+    /** Rough duration of one warm run. */
+    static final Duration PER_CLUSTER = Duration.ofSeconds(3);
 
     public ThesisPlan {
         nodes = List.copyOf(nodes);
@@ -45,29 +49,41 @@ public record ThesisPlan(
         }
     }
 
-    /** A kind of cluster. */
+    /** A cluster size and replica count. */
     record Setup(int nodes, int replicas) {
 
-        /** The same cluster whatever is asked for beyond its size. */
+        /** Caps the replica count at the cluster size, so that equivalent clusters are measured once. */
         static Setup of(int nodes, int replicas) {
             return new Setup(nodes, Math.min(nodes, replicas));
         }
+
+        String label() {
+            return nodes + (nodes == 1 ? " node" : " nodes") + ", k = " + replicas;
+        }
     }
 
-    /** Each kind once. */
+    /** All experiments, except the consumer flow if it would find nothing among the tags. */
+    List<Experiment> experiments() {
+        return Stream.of(Experiment.values())
+                .filter(each -> each != Experiment.CONSUMER_FLOW || ConsumerFlow.appliesTo(tags))
+                .toList();
+    }
+
+    /** The distinct setups, in the order given. */
     Set<Setup> setups() {
         Set<Setup> setups = new LinkedHashSet<>();
         nodes.forEach(count -> replicas.forEach(copies -> setups.add(Setup.of(count, copies))));
         return setups;
     }
 
-    /** The largest with the fewest and with the most copies: between them they run all the code that any does. */
+    /** The largest cluster with the fewest and the most replicas. Together they cover every code path. */
     List<Setup> warming() {
         int most = Collections.max(nodes);
         return List.of(Setup.of(most, Collections.min(replicas)), Setup.of(most, Collections.max(replicas)));
     }
 
-    int clusters() {
-        return setups().size() * runs;
+    /** A rough duration of the warm-up and the warm runs, for progress estimates. */
+    public Duration estimatedTime() {
+        return warmUp.plus(PER_CLUSTER.multipliedBy((long) setups().size() * runs));
     }
 }

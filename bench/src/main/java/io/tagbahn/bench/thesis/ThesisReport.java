@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
-import io.tagbahn.bench.plot.BarPlot;
-import io.tagbahn.bench.plot.BarPlot.Bar;
-import io.tagbahn.bench.plot.BarPlot.Series;
 import io.tagbahn.bench.plot.Figure;
 import io.tagbahn.bench.plot.Page;
 import io.tagbahn.bench.plot.Report;
+import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** What was measured, for people, spreadsheets and browsers. */
+/** Presents the cold and warm results beside the thesis's figures, as text, CSV, plots and HTML. */
 public final class ThesisReport implements Report {
 
-    private static final List<String> HEAD = List.of(
+    private static final String ABSENT = "-";
+
+    private static final List<String> HEADER = List.of(
             "table",
             "mode",
             "nodes",
@@ -32,12 +32,21 @@ public final class ThesisReport implements Report {
             "rawMillis",
             "repeated",
             "coldMillis",
-            "singleToThis");
+            "singleToThis",
+            "coldJvmRuns",
+            "coldJvmMeanMillis",
+            "coldJvmMedianMillis",
+            "thesisMillis",
+            "thesisSource");
 
-    private static final Map<String, String> TITLES = Map.of(
-            "T2", "T2: registering all tags",
-            "T3", "T3: discovering 100 names",
-            "T4", "T4: listing all entries");
+    private static final List<String> LEGEND = List.of(
+            "thesis: mean of ten runs with 1,000 DBpedia triples, on another machine:",
+            "        " + ThesisFigures.MACHINE + ".",
+            "        " + ThesisFigures.CITATION + ".",
+            "cold:   mean; new node processes and a new client JVM for each run, as in the thesis.",
+            "        The Jena row includes parsing the DBpedia ontology and reasoning over it.",
+            "warm:   median; new, empty clusters in JVMs that have run for --warm-up. The Jena row reuses the reasoning.",
+            "Details follow. coldJvm* are the cold runs; coldMillis is the first sample on a new cluster in warm JVMs.");
 
     private final List<ThesisRow> rows;
 
@@ -45,14 +54,38 @@ public final class ThesisReport implements Report {
         this.rows = List.copyOf(rows);
     }
 
-    /** Rows of texts, the first one the head. */
+    @Override
+    public List<String> conclusion() {
+        return Conclusion.of(rows);
+    }
+
+    @Override
+    public List<List<String>> overview() {
+        List<List<String>> table = new ArrayList<>();
+        table.add(List.of("nodes", "k", "operation", "thesis ms", "cold ms", "warm ms"));
+        rows.stream()
+                .sorted(Comparator.comparingInt(ThesisRow::nodes).thenComparingInt(ThesisRow::replicas))
+                .forEach(row -> table.add(List.of(
+                        Integer.toString(row.nodes()),
+                        Integer.toString(row.replicas()),
+                        row.experiment().label(),
+                        quoted(row.thesisMillis()),
+                        rounded(row.coldJvmMeanMillis()),
+                        Figure.of(row.times().medianMillis()))));
+        return table;
+    }
+
+    @Override
+    public List<String> legend() {
+        return LEGEND;
+    }
+
     @Override
     public List<List<String>> table() {
         List<List<String>> table = new ArrayList<>();
-        table.add(HEAD);
+        table.add(HEADER);
         for (ThesisRow row : rows) {
             Summary times = row.times();
-            OptionalDouble ratio = row.singleToThis(rows);
             table.add(List.of(
                     row.table(),
                     row.mode(),
@@ -69,56 +102,43 @@ public final class ThesisReport implements Report {
                     Figure.of(row.rawMillis()),
                     Integer.toString(row.repeated()),
                     Figure.of(row.coldMillis()),
-                    ratio.isPresent() ? Figure.of(ratio.getAsDouble()) : "-"));
+                    rounded(row.singleToThis(rows)),
+                    Integer.toString(row.coldJvmRuns()),
+                    rounded(row.coldJvmMeanMillis()),
+                    rounded(row.coldJvmMedianMillis()),
+                    quoted(row.thesisMillis()),
+                    row.thesisMillis().isPresent() ? ThesisFigures.SOURCE : ABSENT));
         }
         return table;
     }
 
-    /** SVG documents by a name that is good for a file: one for each table and number of replicas. */
-    @Override
-    public Map<String, String> plots() {
-        Map<String, String> plots = new LinkedHashMap<>();
-        for (String table : List.of("T2", "T3", "T4")) {
-            for (int replicas :
-                    rows.stream().map(ThesisRow::replicas).distinct().toList()) {
-                List<ThesisRow> some = rows.stream()
-                        .filter(row -> row.table().equals(table) && row.replicas() == replicas)
-                        .toList();
-                plots.put(table + "-k" + replicas, plot(TITLES.getOrDefault(table, table) + ", k = " + replicas, some));
-            }
-        }
-        return plots;
+    private static String rounded(OptionalDouble value) {
+        return value.isPresent() ? Figure.of(value.getAsDouble()) : ABSENT;
     }
 
-    private static String plot(String title, List<ThesisRow> rows) {
-        Map<String, List<Bar>> byMode = new LinkedHashMap<>();
-        rows.forEach(row -> byMode.computeIfAbsent(row.mode(), mode -> new ArrayList<>())
-                .add(new Bar(row.times().medianMillis(), row.times().p95Millis(), row.floorMillis())));
-        List<String> groups = rows.stream()
-                .map(ThesisRow::nodes)
-                .distinct()
-                .map(nodes -> nodes + (nodes == 1 ? " node" : " nodes"))
-                .toList();
-        return new BarPlot(
-                        title,
-                        "ms",
-                        groups,
-                        byMode.entrySet().stream()
-                                .map(mode -> new Series(mode.getKey(), mode.getValue()))
-                                .toList())
-                .svg();
+    /** Formats a figure of the thesis as it was published, without rounding. */
+    private static String quoted(OptionalDouble value) {
+        return value.isPresent() ? BigDecimal.valueOf(value.getAsDouble()).toPlainString() : ABSENT;
+    }
+
+    @Override
+    public Map<String, String> plots() {
+        return ThesisPlots.of(rows);
     }
 
     @Override
     public String html(String machine) {
         Page page = new Page("The thesis's experiments")
-                .paragraph("Measured on " + machine + ".")
-                .paragraph(
-                        "Bars are medians in milliseconds, the thin lines go up to the 95th percentile, and the black"
-                                + " marks across the bars are the floor: the same calls with the same bytes, to an echo.")
-                .paragraph("T2: single is one registration a name, in parallel; batch30 is one instance, thirty tags a"
-                        + " call; multi is one instance in one call. T3: single is one discover a name, in parallel;"
-                        + " multi is one tagDiscover. T4 is serviceNames.");
+                .preformatted(conclusion())
+                .paragraph("Cold and warm runs were measured on " + machine + ".")
+                .table(overview())
+                .preformatted(legend())
+                .paragraph("The plots use a logarithmic scale. On warm bars, the whisker ends at the 95th percentile"
+                        + " and the black mark is the echo: the same calls and bytes to a server that does nothing.")
+                .paragraph("T2: single registers each name with its own call, in parallel; batch30 registers one"
+                        + " instance with thirty tags per call; multi uses one call. T3: single sends one discover per"
+                        + " name, in parallel; multi sends one tagDiscover. T4 calls serviceNames. The consumer flow"
+                        + " finds every dbo:Agent with Jena's RDFS reasoner.");
         plots().values().forEach(page::plot);
         return page.table(table()).end();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The thesis's experiments: what registering and discovering by many tags costs, against one name a call. */
+/** Repeats the thesis's experiments, cold and warm, and reports the results beside the thesis's own figures. */
 @NullMarked
 package io.tagbahn.bench.thesis;
 

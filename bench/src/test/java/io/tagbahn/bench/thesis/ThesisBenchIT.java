@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The experiments themselves, small, on nodes in this process and an echo in another. */
+/** Runs the experiments with a small input. */
 @org.junit.jupiter.api.Tag("slow")
 final class ThesisBenchIT {
 
@@ -42,8 +42,38 @@ final class ThesisBenchIT {
     }
 
     @Test
+    void coldRunsTimeEveryExperimentOfTheChosenSetupsInNewProcesses() {
+        List<Tag> tags = ThesisBench.triples().subList(0, 40);
+        ThesisPlan plan = new ThesisPlan(List.of(1, 2), List.of(1), 1, 1, Duration.ZERO, tags);
+        List<ThesisRow> warm = new ArrayList<>();
+        for (Experiment experiment : Experiment.values()) {
+            plan.nodes()
+                    .forEach(nodes ->
+                            warm.add(new ThesisRow(experiment, nodes, 1, 1, new Summary(1, 2, 2, 2, 0), 1, 1, 0, 1)));
+        }
+        List<ThesisRow> rows = new ColdRuns(plan, 1, 1).addTo(warm, folder, (share, now) -> {});
+        assertThat(rows)
+                .filteredOn(row -> row.nodes() == 1)
+                .hasSize(Experiment.values().length)
+                .allSatisfy(row -> {
+                    assertThat(row.coldJvmRuns()).isEqualTo(1);
+                    assertThat(row.coldJvmMeanMillis().orElseThrow()).isPositive();
+                    assertThat(row.times().medianMillis()).isEqualTo(2);
+                });
+        assertThat(rows)
+                .filteredOn(row -> row.nodes() == 2)
+                .allSatisfy(row -> assertThat(row.coldJvm()).isEmpty());
+    }
+
+    @Test
+    void consumerFlowRunsOnlyOnTagsThatItsQueryMatches() {
+        assertThat(ConsumerFlow.appliesTo(ThesisBench.triples())).isTrue();
+        assertThat(ConsumerFlow.appliesTo(List.of(Tag.parse("urn:tag:1")))).isFalse();
+    }
+
+    @Test
     void namesAreAsManyAsTheTagsAndAllDifferent() {
-        List<ServiceName> names = ThesisRun.namesOf(ThesisBench.triples());
+        List<ServiceName> names = Workload.namesOf(ThesisBench.triples());
         assertThat(names).hasSize(1_000).doesNotHaveDuplicates();
     }
 }

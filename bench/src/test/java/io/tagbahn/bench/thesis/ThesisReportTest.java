@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ final class ThesisReportTest {
 
     private static ThesisReport report() {
         List<ThesisRow> rows = new ArrayList<>();
-        for (Experiment experiment : Experiment.values()) {
+        for (Experiment experiment : EnumSet.range(Experiment.REGISTER_SINGLE, Experiment.LIST)) {
             for (int nodes : List.of(2, 5)) {
                 for (int replicas : List.of(1, 10)) {
                     rows.add(new ThesisRow(
@@ -65,8 +66,73 @@ final class ThesisReportTest {
                 row(Experiment.REGISTER_AT_ONCE, 5, 4),
                 row(Experiment.LIST, 5, 1));
         assertThat(new ThesisReport(rows).table())
-                .extracting(line -> line.get(line.size() - 1))
+                .extracting(line -> line.get(15))
                 .containsExactly("singleToThis", "1", "1", "7.5", "-");
+    }
+
+    @Test
+    void thesisFiguresAreQuotedUnroundedWithTheirSource() {
+        ThesisReport report = new ThesisReport(List.of(
+                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(3, 900, 800, 1200, 50)),
+                row(Experiment.REGISTER_AT_ONCE, 5, 4)));
+        List<String> lines = report.csv().lines().toList();
+        assertThat(lines.get(0))
+                .endsWith("coldJvmRuns,coldJvmMeanMillis,coldJvmMedianMillis,thesisMillis,thesisSource");
+        assertThat(lines.get(1)).endsWith(",3,900,800,2847.2,Barrozo 2016 (another machine)");
+        assertThat(lines.get(2)).endsWith(",0,-,-,-,-");
+        assertThat(report.overview().get(1)).endsWith("2847.2", "900", "30");
+        assertThat(report.plots().get("T2-k1"))
+                .contains("single, thesis", "single, cold", "single, warm", "another machine")
+                .doesNotContain("multi, thesis", "multi, cold", "NaN");
+    }
+
+    @Test
+    void allSixtyFiguresOfTheThesisAreFound() {
+        List<Double> found = new ArrayList<>();
+        for (Experiment experiment : Experiment.values()) {
+            for (int nodes = 1; nodes <= 6; nodes++) {
+                for (int replicas = 1; replicas <= 10; replicas++) {
+                    ThesisFigures.meanMillis(experiment, nodes, replicas).ifPresent(found::add);
+                }
+            }
+        }
+        assertThat(found).hasSize(60).startsWith(2185.8).endsWith(74.9);
+    }
+
+    @Test
+    void clusterSizeWithoutAThesisFigureLeavesAGapInThePlot() {
+        ThesisReport report = new ThesisReport(List.of(row(Experiment.LIST, 1, 2), row(Experiment.LIST, 5, 3)));
+        assertThat(report.plots().get("T4-k1")).contains("1 node", ">35.8<").doesNotContain("NaN");
+    }
+
+    @Test
+    void consumerFlowHasItsOwnRowAndPlotButNoThesisFigure() {
+        ThesisReport report = new ThesisReport(List.of(row(Experiment.CONSUMER_FLOW, 5, 6)));
+        assertThat(report.overview().get(1)).endsWith("list, infer with Jena, fetch hosts", "-", "-", "6");
+        assertThat(report.table().get(1)).startsWith("flow", "jena");
+        assertThat(report.plots()).containsOnlyKeys("flow-k1");
+    }
+
+    @Test
+    void conclusionComparesRegistrationsOnTheLargestCluster() {
+        ThesisReport report = new ThesisReport(List.of(
+                row(Experiment.REGISTER_SINGLE, 2, 20),
+                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(1, 900, 900, 900, 0)),
+                row(Experiment.REGISTER_AT_ONCE, 2, 10),
+                row(Experiment.REGISTER_AT_ONCE, 5, 4).withColdJvm(new Summary(1, 300, 300, 300, 0))));
+        assertThat(report.conclusion())
+                .containsExactly(
+                        "Multi-tag registration is 7.5 times as fast as single-name registration (5 nodes, k = 1, warm).",
+                        "  warm:   30 ms with one name per call, 4 ms in one call (7.5x)",
+                        "  cold:   900 ms with one name per call, 300 ms in one call (3x)",
+                        "  thesis: 2850 ms with one name per call, 448 ms with 30 tags per call (6.36x), on another machine");
+    }
+
+    @Test
+    void conclusionSaysSoIfMultiTagRegistrationIsSlower() {
+        ThesisReport report = new ThesisReport(
+                List.of(row(Experiment.REGISTER_SINGLE, 1, 5), row(Experiment.REGISTER_AT_ONCE, 1, 10)));
+        assertThat(report.conclusion()).hasSize(2).first().asString().contains("2 times as slow as");
     }
 
     private static ThesisRow row(Experiment experiment, int nodes, double millis) {

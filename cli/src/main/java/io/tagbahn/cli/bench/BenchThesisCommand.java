@@ -2,11 +2,15 @@
 package io.tagbahn.cli.bench;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.tagbahn.bench.harness.ReusedProcesses;
 import io.tagbahn.bench.plot.Figure;
+import io.tagbahn.bench.thesis.ColdRuns;
 import io.tagbahn.bench.thesis.ThesisBench;
+import io.tagbahn.bench.thesis.ThesisFigures;
 import io.tagbahn.bench.thesis.ThesisPlan;
 import io.tagbahn.bench.thesis.ThesisReport;
 import io.tagbahn.bench.thesis.ThesisRow;
@@ -17,10 +21,13 @@ import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.terms.TagsFile;
 import io.tagbahn.cli.terms.TermOptions;
 import io.tagbahn.model.Tag;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
+import java.util.function.DoubleFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,21 +37,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "thesis",
         description =
-                "Measures what the thesis measured, its tables 2, 3 and 4: registering 1,000 tags one by one, thirty"
-                        + " at a time and at once; discovering 100 names one by one and at once; listing all. On clusters of"
-                        + " several sizes, each node in a process of its own, new and empty for every run; beside an echo,"
-                        + " which moves the same bytes through the same code and does nothing.",
+                "Repeat the thesis's experiments and show its figures, which come from another machine, beside ours:"
+                        + " register 1,000 tags, discover 100 names and list all entries, with single-name and multi-tag"
+                        + " calls. The last row is the whole consumer flow: list all tags, infer with Jena, fetch the hosts."
+                        + " Cold runs start new node processes and a new client JVM each time, as the thesis did."
+                        + " Warm runs start new, empty clusters in warmed-up JVMs.",
         footer = {
             "",
             "Examples:",
             "  tagbahn bench thesis --quick",
-            "  tagbahn bench thesis --nodes 5 --replicas 1,5,10 --runs 10 --out results"
+            "  tagbahn bench thesis --nodes 5 --replicas 1,5 --runs 5 --out results"
         })
 final class BenchThesisCommand implements Callable<Integer> {
 
     private static final Duration QUICK_WARM_UP = Duration.ofSeconds(15);
     private static final int QUICK_NODES = 5;
     private static final int QUICK_SAMPLES = 3;
+    private static final int COLD_RUNS = 2;
 
     private final Environment environment;
 
@@ -52,7 +61,7 @@ final class BenchThesisCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             split = ",",
-            description = "Sizes of the clusters, with commas between. Default: 2,3,4,5.")
+            description = "Cluster sizes, separated by commas. Default: 2,3,4,5.")
     private List<Integer> nodes = List.of();
 
     @Option(
@@ -60,32 +69,42 @@ final class BenchThesisCommand implements Callable<Integer> {
             paramLabel = "K",
             split = ",",
             description =
-                    "Nodes that hold each entry, with commas between. More than a cluster has are all of them, and"
-                            + " measured once. Default: 1,5,10.")
+                    "Replica counts, separated by commas. A count above the cluster size means all nodes. Default: 1,5,10.")
     private List<Integer> replicas = List.of(1, 5, 10);
 
-    @Option(names = "--runs", paramLabel = "N", description = "Clusters of each kind. Default: 10.")
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            description = "Warm runs per cluster size and replica count. Default: 10.")
     private @Nullable Integer runs;
 
     @Option(
-            names = "--samples",
+            names = "--cold-runs",
             paramLabel = "N",
-            description = "Times taken of everything on each cluster. Default: 5.")
+            description = "Cold runs per cluster size and replica count; 0 skips them. Each starts three clusters."
+                    + " Default: 2, or --runs if that is less.")
+    private @Nullable Integer coldRuns;
+
+    @Option(names = "--samples", paramLabel = "N", description = "Timings of each operation per warm run. Default: 5.")
     private @Nullable Integer samples;
 
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
-            description = "How long the processes are used before anything is measured. Default: 90s.")
+            description = "How long to warm up the JVMs before the warm runs. Default: 90s.")
     private @Nullable Duration warmUp;
 
     @Option(
             names = "--tags",
             paramLabel = "FILE",
-            description = "What to register, up to 1,000, one a line or N-Triples. Default: 1,000 triples of DBpedia.")
+            description =
+                    "Up to 1,000 tags to register, one per line or as N-Triples. The consumer flow is skipped if none has the type dbo:Agent. Default: 1,000 DBpedia triples.")
     private @Nullable String tagsFile;
 
-    @Option(names = "--quick", description = "One run on five nodes for each K, with less warm-up: under a minute.")
+    @Option(
+            names = "--quick",
+            description =
+                    "Finish in about a minute: five nodes, a short warm-up, one warm run for each K and one cold run for the first K.")
     private boolean quick;
 
     @Mixin
@@ -101,17 +120,46 @@ final class BenchThesisCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ThesisPlan plan = plan();
+        ColdRuns cold = coldRuns(plan);
         environment.stop().enableGracefulStop();
         Path data = Folders.temporary();
         List<ThesisRow> rows;
-        try (ReusedProcesses clusters = new ReusedProcesses(data)) {
-            ProgressLine progress = new ProgressLine(environment);
-            rows = ThesisBench.run(plan, clusters, environment.nanos(), progress::at);
+        try {
+            rows = measure(plan, cold, data);
         } finally {
             Folders.remove(data);
         }
-        figures.deliver("thesis", document(rows), new ThesisReport(rows), environment);
+        ThesisReport report = new ThesisReport(rows);
+        figures.deliver("thesis", document(plan, rows, report), report, environment);
         return ExitCode.DONE;
+    }
+
+    private List<ThesisRow> measure(ThesisPlan plan, ColdRuns cold, Path data) {
+        ProgressLine progress = new ProgressLine(environment);
+        double warmMillis = plan.estimatedTime().toMillis();
+        double warmShare = warmMillis / (warmMillis + cold.estimatedTime().toMillis());
+        List<ThesisRow> rows;
+        try (ReusedProcesses clusters = new ReusedProcesses(data)) {
+            rows = ThesisBench.run(plan, clusters, environment.nanos(), (share, now) -> {
+                if (share < 1) {
+                    progress.at(share * warmShare, now);
+                }
+            });
+        }
+        rows = cold.addTo(rows, data, (share, now) -> progress.at(warmShare + share * (1 - warmShare), now));
+        progress.at(1, "done");
+        return rows;
+    }
+
+    private ColdRuns coldRuns(ThesisPlan plan) {
+        Integer count = coldRuns;
+        if (count == null) {
+            return new ColdRuns(plan, Math.min(COLD_RUNS, plan.runs()), quick ? 1 : Integer.MAX_VALUE);
+        }
+        if (count < 0 || count > ThesisPlan.RUNS_MAX) {
+            throw new UsageError("--cold-runs must be between 0 and " + ThesisPlan.RUNS_MAX + ", got " + count);
+        }
+        return new ColdRuns(plan, count, Integer.MAX_VALUE);
     }
 
     private ThesisPlan plan() {
@@ -123,7 +171,8 @@ final class BenchThesisCommand implements Callable<Integer> {
                 ? ThesisBench.triples()
                 : TagsFile.read("--tags", tagsFile, environment.in(), termOptions.terms());
         if (tags.isEmpty() || tags.size() > ThesisPlan.TAGS_MAX) {
-            throw new UsageError("--tags: " + tags.size() + " tags are not within 1.." + ThesisPlan.TAGS_MAX);
+            throw new UsageError(
+                    "--tags must contain between 1 and " + ThesisPlan.TAGS_MAX + " tags, got " + tags.size());
         }
         Duration usual = quick ? QUICK_WARM_UP : Duration.ofSeconds(90);
         List<Integer> sizes = quick ? List.of(QUICK_NODES) : List.of(2, 3, 4, 5);
@@ -139,15 +188,23 @@ final class BenchThesisCommand implements Callable<Integer> {
     private static void within(String option, List<Integer> values, int max) {
         for (int value : values) {
             if (value < 1 || value > max) {
-                throw new UsageError(option + " " + value + " is not within 1.." + max);
+                throw new UsageError(option + " must be between 1 and " + max + ", got " + value);
             }
         }
     }
 
-    private static JsonObject document(List<ThesisRow> rows) {
+    private static JsonObject document(ThesisPlan plan, List<ThesisRow> rows, ThesisReport report) {
         JsonArray array = new JsonArray();
         rows.forEach(row -> array.add(row(row, rows)));
-        return ResultFiles.document(array);
+        JsonObject document = ResultFiles.document(array);
+        document.addProperty("conclusion", String.join("\n", report.conclusion()));
+        document.addProperty("warmUpMillis", plan.warmUp().toMillis());
+        JsonObject thesis = new JsonObject();
+        thesis.addProperty("citation", ThesisFigures.CITATION);
+        thesis.addProperty("machine", ThesisFigures.MACHINE);
+        thesis.addProperty("note", "thesisMillis is the mean of ten cold runs on another machine");
+        document.add("thesis", thesis);
+        return document;
     }
 
     private static JsonObject row(ThesisRow row, List<ThesisRow> all) {
@@ -167,8 +224,14 @@ final class BenchThesisCommand implements Callable<Integer> {
         document.addProperty("repeated", row.repeated());
         document.addProperty("coldMillis", Figure.rounded(row.coldMillis()));
         row.singleToThis(all).ifPresent(ratio -> document.addProperty("singleToThis", Figure.rounded(ratio)));
-        // The thesis's own figures are not at hand.
-        document.add("thesisMillis", JsonNull.INSTANCE);
+        document.addProperty("coldJvmRuns", row.coldJvmRuns());
+        document.add("coldJvmMeanMillis", orNull(row.coldJvmMeanMillis(), Figure::rounded));
+        document.add("coldJvmMedianMillis", orNull(row.coldJvmMedianMillis(), Figure::rounded));
+        document.add("thesisMillis", orNull(row.thesisMillis(), BigDecimal::valueOf));
         return document;
+    }
+
+    private static JsonElement orNull(OptionalDouble value, DoubleFunction<BigDecimal> format) {
+        return value.isPresent() ? new JsonPrimitive(format.apply(value.getAsDouble())) : JsonNull.INSTANCE;
     }
 }

@@ -56,6 +56,14 @@ final class ResultFiles {
             environment.out().json(document);
             return;
         }
+        if (!report.overview().isEmpty()) {
+            report.conclusion().forEach(environment.out()::line);
+            environment.out().line("");
+            Table.print(environment.out(), report.overview());
+            environment.out().line("");
+            report.legend().forEach(environment.out()::line);
+            environment.out().line("");
+        }
         Table.print(environment.out(), report.table());
         report.moreTables().values().forEach(table -> {
             environment.out().line("");

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.thesis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.thesis.Workload.Steps;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Tag;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.rpc.RpcClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.thrift.TBase;
+
+/**
+ * The client of a cold run, in a JVM of its own. It reads the tags from standard input and reports ready; then it reads a
+ * node's address and prints the time of each experiment. The first experiment's time includes opening the connection.
+ */
+final class ColdClientProcess implements AutoCloseable {
+
+    private static final String READY = "ready";
+
+    private final JavaProcess process;
+    private final List<Experiment> experiments;
+
+    private ColdClientProcess(JavaProcess process, List<Experiment> experiments) {
+        this.process = process;
+        this.experiments = experiments;
+    }
+
+    /** Starts the JVM and waits until it has parsed the tags. */
+    static ColdClientProcess start(List<Tag> tags, List<Experiment> experiments) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(Integer.toString(tags.size())));
+        experiments.forEach(experiment -> arguments.add(experiment.name()));
+        JavaProcess process = JavaProcess.start(JavaProcess.AS_A_NODE, ColdClientProcess.class, arguments);
+        try {
+            for (Tag tag : tags) {
+                process.say(tag.spelling());
+            }
+            process.answer(READY);
+            return new ColdClientProcess(process, experiments);
+        } catch (IOException e) {
+            process.kill();
+            throw e;
+        }
+    }
+
+    /** Runs the experiments against a node and returns their times in nanoseconds, in order. */
+    List<Long> run(HostPort node) throws IOException {
+        process.say(node.toString());
+        List<Long> nanos = new ArrayList<>();
+        for (Experiment experiment : experiments) {
+            nanos.add(Long.valueOf(process.answer(experiment.name())));
+        }
+        return nanos;
+    }
+
+    @Override
+    public void close() {
+        process.kill();
+    }
+
+    /** The child process. Its arguments are the number of tags, then the experiments. */
+    public static void main(String[] args) throws IOException {
+        try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+                EventLoops loops = EventLoops.start("cold", 1, System::nanoTime)) {
+            Workload workload = new Workload(input.lines()
+                    .limit(Integer.parseInt(args[0]))
+                    .map(Tag::parse)
+                    .toList());
+            System.out.println(READY + " " + args[0]);
+            String address = input.readLine();
+            if (address == null) {
+                return; // the parent has ended
+            }
+            try (RpcClient node = Workload.connect(loops, HostPort.parse(address))) {
+                for (String name : List.of(args).subList(1, args.length)) {
+                    Experiment experiment = Experiment.valueOf(name);
+                    long nanos = experiment == Experiment.CONSUMER_FLOW
+                            ? timedFlow(address)
+                            : timed(experiment, workload, node);
+                    System.out.println(name + " " + nanos);
+                }
+            }
+        }
+    }
+
+    /** Times all that a new consumer does: load Jena, parse the ontology, reason, connect and discover. */
+    private static long timedFlow(String address) {
+        long startNanos = System.nanoTime();
+        try (RegistryClient client = RegistryClient.connect(address)) {
+            ConsumerFlow.prepare().discover(client);
+            return System.nanoTime() - startNanos;
+        }
+    }
+
+    private static long timed(Experiment experiment, Workload workload, RpcClient node) {
+        if (experiment == Experiment.DISCOVER_AT_ONCE) {
+            workload.send(workload.registerLookedUp(), node); // this cluster has only tags so far
+        }
+        Steps steps = workload.steps(experiment);
+        long startNanos = System.nanoTime();
+        TBase<?, ?> response = workload.send(steps, node);
+        long nanos = System.nanoTime() - startNanos;
+        workload.verify(response);
+        return nanos;
+    }
+}
