@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge;
 
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Signal;
+import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.wire.WireErrors;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
@@ -22,17 +33,18 @@ public final class ThriftMethods {
             Supplier<A> newArguments,
             Supplier<R> newResult,
             BiConsumer<R, V> success,
-            RpcService.Handler<A, V> handler) {
+            BiFunction<A, RpcCall, CompletionStage<V>> handler) {
         methods.method(
-                name,
-                newArguments,
-                (arguments, call) -> ThriftResults.of(newResult.get(), () -> handler.handle(arguments, call), success));
+                name, newArguments, (arguments, call) -> execute(handler, arguments, call, newResult.get(), success));
         return this;
     }
 
     /** Adds a void method. */
     public <A extends TBase<?, ?>, V, F extends TFieldIdEnum, R extends TBase<R, F>> ThriftMethods method(
-            String name, Supplier<A> newArguments, Supplier<R> newResult, RpcService.Handler<A, V> handler) {
+            String name,
+            Supplier<A> newArguments,
+            Supplier<R> newResult,
+            BiFunction<A, RpcCall, CompletionStage<V>> handler) {
         return method(name, newArguments, newResult, (result, ignored) -> {}, handler);
     }
 
@@ -44,5 +56,43 @@ public final class ThriftMethods {
 
     public RpcService build() {
         return methods.build();
+    }
+
+    /**
+     * Starts a call and stores its outcome in the result.
+     *
+     * <p>A registry error that the method does not declare is sent as {@link Overloaded} with the signal STOP, if the
+     * method declares that. Any other failure is left to the transport, which reports an internal error.
+     */
+    private static <A, V, F extends TFieldIdEnum, R extends TBase<R, F>> CompletionStage<R> execute(
+            BiFunction<A, RpcCall, CompletionStage<V>> handler,
+            A arguments,
+            RpcCall call,
+            R result,
+            BiConsumer<R, V> success) {
+        CompletionStage<V> started;
+        try {
+            started = handler.apply(arguments, call);
+        } catch (RegistryException e) {
+            return CompletableFuture.completedFuture(failed(result, e));
+        }
+        return started.handle((value, error) -> {
+            if (error == null) {
+                success.accept(result, value);
+                return result;
+            }
+            Throwable cause = Futures.cause(error);
+            if (cause instanceof RegistryException registryError) {
+                return failed(result, registryError);
+            }
+            throw new CompletionException(cause);
+        });
+    }
+
+    private static <F extends TFieldIdEnum, R extends TBase<R, F>> R failed(R result, RegistryException error) {
+        return WireErrors.fail(result, error)
+                .or(() -> WireErrors.fail(
+                        result, new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty())))
+                .orElseThrow(() -> error);
     }
 }

@@ -23,7 +23,7 @@ public record ServiceLimits(int tagsPerQueryMax, int leasesPerHeartbeatMax, int 
 
     private static void atLeast(int least, String name, int value) {
         if (value < least) {
-            throw new IllegalArgumentException(name + " " + value + " < " + least);
+            throw new IllegalArgumentException(name + " must be at least " + least + ", got " + value);
         }
     }
 }

@@ -11,7 +11,7 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.swim.TestingPackets;
@@ -45,21 +45,19 @@ final class VersionsTest {
         private final RpcServer server;
 
         LaterNode() {
-            RpcService service = RpcService.builder()
+            RpcService service = new ThriftMethods()
                     .method(
                             "memberAddress",
                             Gossip.memberAddress_args::new,
-                            (arguments, call) -> ThriftResults.of(
-                                    new Gossip.memberAddress_result(),
-                                    () -> refused(arguments.getVersion(), "127.0.0.1:1"),
-                                    Gossip.memberAddress_result::setSuccess))
+                            Gossip.memberAddress_result::new,
+                            Gossip.memberAddress_result::setSuccess,
+                            (arguments, call) -> refused(arguments.getVersion(), "127.0.0.1:1"))
                     .method(
                             "exchange",
                             Gossip.exchange_args::new,
-                            (arguments, call) -> ThriftResults.of(
-                                    new Gossip.exchange_result(),
-                                    () -> refused(arguments.getMessage()[0], new byte[0]),
-                                    (result, answer) -> result.setSuccess(answer)))
+                            Gossip.exchange_result::new,
+                            (result, answer) -> result.setSuccess(answer),
+                            (arguments, call) -> refused(arguments.getMessage()[0], new byte[0]))
                     .build();
             server = RpcServer.start(
                     loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.thrift.peer.Gossip;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +32,21 @@ public final class GossipEdge {
      */
     public static RpcService seed(String cluster, boolean encrypted, Supplier<HostPort> address, LongSupplier ticker) {
         VersionCheck versions = new VersionCheck(ticker);
-        return RpcService.builder()
+        return new ThriftMethods()
                 .method(
                         "memberAddress",
                         Gossip.memberAddress_args::new,
-                        (arguments, call) -> ThriftResults.of(
-                                new Gossip.memberAddress_result(),
-                                () -> {
-                                    if (!cluster.equals(arguments.getCluster())) {
-                                        throw new Unauthorized("this node is of another cluster");
-                                    }
-                                    versions.check(arguments.getVersion(), call.peer());
-                                    checkKeys(encrypted, arguments.isEncrypted());
-                                    return CompletableFuture.completedFuture(
-                                            address.get().toString());
-                                },
-                                Gossip.memberAddress_result::setSuccess))
+                        Gossip.memberAddress_result::new,
+                        Gossip.memberAddress_result::setSuccess,
+                        (arguments, call) -> {
+                            if (!cluster.equals(arguments.getCluster())) {
+                                throw new Unauthorized("this node is of another cluster");
+                            }
+                            versions.check(arguments.getVersion(), call.peer());
+                            checkKeys(encrypted, arguments.isEncrypted());
+                            return CompletableFuture.completedFuture(
+                                    address.get().toString());
+                        })
                 .build();
     }
 
@@ -69,19 +68,17 @@ public final class GossipEdge {
      */
     public static RpcService streams(Supplier<Receiver> receiver, LongSupplier ticker) {
         VersionCheck versions = new VersionCheck(ticker);
-        return RpcService.builder()
+        return new ThriftMethods()
                 .method(
                         "exchange",
                         Gossip.exchange_args::new,
-                        (arguments, call) -> ThriftResults.of(
-                                new Gossip.exchange_result(),
-                                () -> {
-                                    ProtocolVersion.of(arguments.getMessage())
-                                            .ifPresent(version -> versions.check(version, call.peer()));
-                                    return receiver.get()
-                                            .accept(HostPort.parse(arguments.getSender()), arguments.getMessage());
-                                },
-                                (result, answer) -> result.setSuccess(answer)))
+                        Gossip.exchange_result::new,
+                        (result, answer) -> result.setSuccess(answer),
+                        (arguments, call) -> {
+                            ProtocolVersion.of(arguments.getMessage())
+                                    .ifPresent(version -> versions.check(version, call.peer()));
+                            return receiver.get().accept(HostPort.parse(arguments.getSender()), arguments.getMessage());
+                        })
                 .build();
     }
 }

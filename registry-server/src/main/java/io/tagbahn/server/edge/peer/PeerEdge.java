@@ -5,7 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.edge.ThriftResults;
+import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.thrift.ServicePeer;
@@ -50,7 +50,7 @@ public final class PeerEdge {
      */
     public static RpcService serviceOf(Supplier<LocalPeers> roles, String cluster, String id, LongSupplier ticker) {
         PeerEdge edge = new PeerEdge(roles, new PeerCaller(cluster, id), ticker);
-        RpcService.Builder service = RpcService.builder();
+        ThriftMethods service = new ThriftMethods();
         edge.addWrites(service);
         edge.addReads(service);
         edge.addTokens(service);
@@ -69,213 +69,196 @@ public final class PeerEdge {
         return question.ask(roles.get(), PeerCaller.deadlineNanos(caller, ticker));
     }
 
-    private void addWrites(RpcService.Builder service) {
+    private void addWrites(ThriftMethods service) {
         service.method(
                 "hello",
                 Peer.hello_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.hello_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica().hello(deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.hello_result::setSuccess));
+                Peer.hello_result::new,
+                Peer.hello_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica().hello(deadline))
+                        .thenApply(WirePeer::toWire));
         service.method(
                 "decide",
                 Peer.decide_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.decide_result(),
-                        () -> admitted(arguments.getCaller(), call, (local, deadline) -> {
-                            WriteRequest decision = WirePeer.fromWire(arguments.getDecision());
-                            return local.replica()
-                                    .decide(decision, deadline)
-                                    .thenApply(decided -> WirePeer.toWire(decided, decision, arguments.isBrief()));
-                        }),
-                        Peer.decide_result::setSuccess));
+                Peer.decide_result::new,
+                Peer.decide_result::setSuccess,
+                (arguments, call) -> admitted(arguments.getCaller(), call, (local, deadline) -> {
+                    WriteRequest decision = WirePeer.fromWire(arguments.getDecision());
+                    return local.replica()
+                            .decide(decision, deadline)
+                            .thenApply(decided -> WirePeer.toWire(decided, decision, arguments.isBrief()));
+                }));
         service.method(
                 "apply",
                 Peer.apply_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.apply_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .apply(WireChange.fromWire(arguments.getChanges()), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.apply_result::setSuccess));
-        service.method(
-                "renew",
-                Peer.renew_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.renew_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .renew(WireLease.leases("leases", arguments.getLeases()), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.renew_result::setSuccess));
-        service.method(
-                "leases",
-                Peer.leases_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.leases_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .leases(WireLease.leases("leases", arguments.getLeases()), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.leases_result::setSuccess));
-    }
-
-    private void addReads(RpcService.Builder service) {
-        service.method(
-                "draw",
-                Peer.draw_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.draw_result(),
-                        () -> admitted(
+                Peer.apply_result::new,
+                Peer.apply_result::setSuccess,
+                (arguments, call) -> admitted(
                                 arguments.getCaller(),
                                 call,
                                 (local, deadline) ->
-                                        local.quotas().draw(arguments.getNames(), arguments.getWanted(), deadline)),
-                        Peer.draw_result::setSuccess));
+                                        local.replica().apply(WireChange.fromWire(arguments.getChanges()), deadline))
+                        .thenApply(WirePeer::toWire));
+        service.method(
+                "renew",
+                Peer.renew_args::new,
+                Peer.renew_result::new,
+                Peer.renew_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .renew(WireLease.leases("leases", arguments.getLeases()), deadline))
+                        .thenApply(WirePeer::toWire));
+        service.method(
+                "leases",
+                Peer.leases_args::new,
+                Peer.leases_result::new,
+                Peer.leases_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .leases(WireLease.leases("leases", arguments.getLeases()), deadline))
+                        .thenApply(WirePeer::toWire));
+    }
+
+    private void addReads(ThriftMethods service) {
+        service.method(
+                "draw",
+                Peer.draw_args::new,
+                Peer.draw_result::new,
+                Peer.draw_result::setSuccess,
+                (arguments, call) -> admitted(
+                        arguments.getCaller(),
+                        call,
+                        (local, deadline) ->
+                                local.quotas().draw(arguments.getNames(), arguments.getWanted(), deadline)));
         service.method(
                 "lookup",
                 Peer.lookup_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.lookup_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica().lookup(arguments.getEntries(), deadline))
-                                .thenApply(looked -> WirePeer.toWire(
-                                        looked, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
-                        Peer.lookup_result::setSuccess));
+                Peer.lookup_result::new,
+                Peer.lookup_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica().lookup(arguments.getEntries(), deadline))
+                        .thenApply(looked -> WirePeer.toWire(
+                                looked, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))));
         service.method(
                 "entries",
                 Peer.entries_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.entries_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .entries(
-                                                        arguments.getPrefix(),
-                                                        Optional.ofNullable(arguments.getAfter()),
-                                                        arguments.getLimit(),
-                                                        deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.entries_result::setSuccess));
+                Peer.entries_result::new,
+                Peer.entries_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .entries(
+                                                arguments.getPrefix(),
+                                                Optional.ofNullable(arguments.getAfter()),
+                                                arguments.getLimit(),
+                                                deadline))
+                        .thenApply(WirePeer::toWire));
     }
 
-    private void addTokens(RpcService.Builder service) {
+    private void addTokens(ThriftMethods service) {
         service.method(
                 "tokens",
                 Peer.tokens_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.tokens_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.tokens()
-                                                .tokens(arguments.getDigest(), arguments.getAfter(), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.tokens_result::setSuccess));
+                Peer.tokens_result::new,
+                Peer.tokens_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) ->
+                                        local.tokens().tokens(arguments.getDigest(), arguments.getAfter(), deadline))
+                        .thenApply(WirePeer::toWire));
         service.method(
                 "tokensChanged",
                 Peer.tokensChanged_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.tokensChanged_result(),
-                        () -> admitted(
-                                arguments.getCaller(),
-                                call,
-                                (local, deadline) -> local.tokens().tokensChanged(arguments.getTokens(), deadline)),
-                        (result, done) -> {}));
+                Peer.tokensChanged_result::new,
+                (arguments, call) -> admitted(
+                        arguments.getCaller(),
+                        call,
+                        (local, deadline) -> local.tokens().tokensChanged(arguments.getTokens(), deadline)));
     }
 
-    private void addChecks(RpcService.Builder service) {
+    private void addChecks(ThriftMethods service) {
         service.method(
                 "check",
                 Peer.check_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.check_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.health()
-                                                .check(new InstanceId(arguments.getInstanceId()), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.check_result::setSuccess));
+                Peer.check_result::new,
+                Peer.check_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) ->
+                                        local.health().check(new InstanceId(arguments.getInstanceId()), deadline))
+                        .thenApply(WirePeer::toWire));
     }
 
-    private void addRepair(RpcService.Builder service) {
+    private void addRepair(ThriftMethods service) {
         service.method(
                 "registrations",
                 Peer.registrations_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.registrations_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .registrations(
-                                                        WirePeer.fromWire(arguments.getPlace()),
-                                                        Set.copyOf(arguments.getAmong()),
-                                                        arguments.getLimit(),
-                                                        deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.registrations_result::setSuccess));
+                Peer.registrations_result::new,
+                Peer.registrations_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .registrations(
+                                                WirePeer.fromWire(arguments.getPlace()),
+                                                Set.copyOf(arguments.getAmong()),
+                                                arguments.getLimit(),
+                                                deadline))
+                        .thenApply(WirePeer::toWire));
         service.method(
                 "copies",
                 Peer.copies_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.copies_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .copies(
-                                                        arguments.getCaller().getNode(),
-                                                        WirePeer.fromWire(arguments.getPlace()),
-                                                        deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.copies_result::setSuccess));
+                Peer.copies_result::new,
+                Peer.copies_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .copies(
+                                                arguments.getCaller().getNode(),
+                                                WirePeer.fromWire(arguments.getPlace()),
+                                                deadline))
+                        .thenApply(WirePeer::toWire));
         service.method(
                 "copiesOf",
                 Peer.copiesOf_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.copiesOf_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .copiesOf(
-                                                        arguments.getNode(), ids(arguments.getInstanceIds()), deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.copiesOf_result::setSuccess));
+                Peer.copiesOf_result::new,
+                Peer.copiesOf_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .copiesOf(arguments.getNode(), ids(arguments.getInstanceIds()), deadline))
+                        .thenApply(WirePeer::toWire));
         service.method(
                 "compare",
                 Peer.compare_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.compare_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.replica()
-                                                .compare(
-                                                        arguments.getCaller().getNode(),
-                                                        arguments.getRank(),
-                                                        arguments.getBuckets().stream()
-                                                                .mapToLong(Long::longValue)
-                                                                .toArray(),
-                                                        deadline))
-                                .thenApply(WirePeer::toWire),
-                        Peer.compare_result::setSuccess));
+                Peer.compare_result::new,
+                Peer.compare_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.replica()
+                                        .compare(
+                                                arguments.getCaller().getNode(),
+                                                arguments.getRank(),
+                                                arguments.getBuckets().stream()
+                                                        .mapToLong(Long::longValue)
+                                                        .toArray(),
+                                                deadline))
+                        .thenApply(WirePeer::toWire));
     }
 
     private static CompletionStage<LoggedChanges> changes(
@@ -290,71 +273,63 @@ public final class PeerEdge {
                         deadlineNanos);
     }
 
-    private void addMeaning(RpcService.Builder service) {
+    private void addMeaning(ThriftMethods service) {
         service.method(
                 "changes",
                 Peer.changes_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.changes_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> changes(local, arguments, deadline))
-                                .thenApply(WireLog::toWire),
-                        Peer.changes_result::setSuccess));
+                Peer.changes_result::new,
+                Peer.changes_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(), call, (local, deadline) -> changes(local, arguments, deadline))
+                        .thenApply(WireLog::toWire));
         service.method(
                 "match",
                 Peer.match_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.match_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) -> local.inference()
-                                                .match(WireMatch.fromWire(arguments.getQuestion()), deadline))
-                                .thenApply(matched -> WireMatch.toWire(
-                                        matched, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))),
-                        Peer.match_result::setSuccess));
+                Peer.match_result::new,
+                Peer.match_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) ->
+                                        local.inference().match(WireMatch.fromWire(arguments.getQuestion()), deadline))
+                        .thenApply(matched -> WireMatch.toWire(
+                                matched, peer -> peer.form(ServicePeer.class, EncodedServicePeer::new))));
         service.method(
                 "ontologies",
                 Peer.ontologies_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.ontologies_result(),
-                        () -> admitted(
-                                        arguments.getCaller(),
-                                        call,
-                                        (local, deadline) ->
-                                                local.ontologies().ontologies(arguments.getDigest(), deadline))
-                                .thenApply(WireOntologyHead::toWire),
-                        Peer.ontologies_result::setSuccess));
+                Peer.ontologies_result::new,
+                Peer.ontologies_result::setSuccess,
+                (arguments, call) -> admitted(
+                                arguments.getCaller(),
+                                call,
+                                (local, deadline) -> local.ontologies().ontologies(arguments.getDigest(), deadline))
+                        .thenApply(WireOntologyHead::toWire));
         service.method(
                 "ontologyPart",
                 Peer.ontologyPart_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.ontologyPart_result(),
-                        () -> admitted(
-                                arguments.getCaller(),
-                                call,
-                                (local, deadline) -> local.ontologies()
-                                        .ontologyPart(
-                                                WireOntologyHead.fromWire(arguments.getHead()),
-                                                arguments.getOffset(),
-                                                deadline)),
-                        (result, bytes) -> result.setSuccess(bytes)));
+                Peer.ontologyPart_result::new,
+                (result, bytes) -> result.setSuccess(bytes),
+                (arguments, call) -> admitted(
+                        arguments.getCaller(),
+                        call,
+                        (local, deadline) -> local.ontologies()
+                                .ontologyPart(
+                                        WireOntologyHead.fromWire(arguments.getHead()),
+                                        arguments.getOffset(),
+                                        deadline)));
         service.method(
                 "ontologyChanged",
                 Peer.ontologyChanged_args::new,
-                (arguments, call) -> ThriftResults.of(
-                        new Peer.ontologyChanged_result(),
-                        () -> admitted(
-                                arguments.getCaller(),
-                                call,
-                                (local, deadline) -> local.ontologies()
-                                        .ontologyChanged(
-                                                arguments.getCaller().getNode(),
-                                                WireOntologyHead.fromWire(arguments.getHead()),
-                                                deadline)),
-                        (result, has) -> result.setSuccess(has)));
+                Peer.ontologyChanged_result::new,
+                (result, has) -> result.setSuccess(has),
+                (arguments, call) -> admitted(
+                        arguments.getCaller(),
+                        call,
+                        (local, deadline) -> local.ontologies()
+                                .ontologyChanged(
+                                        arguments.getCaller().getNode(),
+                                        WireOntologyHead.fromWire(arguments.getHead()),
+                                        deadline)));
     }
 
     private static List<InstanceId> ids(List<String> texts) {
