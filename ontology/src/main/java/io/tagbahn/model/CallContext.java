@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What travels with a call.
+ * Metadata that accompanies a call.
  *
- * @param deadline how long the caller still waits; work past it is dropped
+ * @param deadline how long the caller will still wait; work is dropped after that
  * @param caller name of the calling service
- * @param traceParent the trace that the call belongs to, in the form of W3C Trace Context
- * @param attempt 0 for the first try, 1 for the first retry
- * @param from the address that the call came from, where whoever took it wants it known; it never travels
+ * @param traceParent W3C Trace Context of the call
+ * @param attempt 0 for the first attempt, 1 for the first retry
+ * @param from the caller's address, if the receiving node recorded it; never sent over the wire
  */
 public record CallContext(
         Optional<Duration> deadline,
@@ -22,33 +22,33 @@ public record CallContext(
         int attempt,
         Optional<String> from) {
 
-    /** Longest name of a caller, in bytes of UTF-8. */
+    /** Maximum length of a caller name, in UTF-8 bytes. */
     public static final int CALLER_BYTES_MAX = 255;
-    /** Longest trace parent, in bytes of UTF-8. */
+    /** Maximum length of a trace parent, in UTF-8 bytes. */
     public static final int TRACE_PARENT_BYTES_MAX = 512;
-    /** Longest token, in bytes of UTF-8. */
+    /** Maximum length of a token, in UTF-8 bytes. */
     public static final int TOKEN_BYTES_MAX = 4096;
 
-    /** A call that says nothing of itself. */
+    /** An empty context with normal criticality. */
     public static final CallContext NONE = new CallContext(
             Optional.empty(), Criticality.NORMAL, Optional.empty(), Optional.empty(), Optional.empty(), 0);
 
-    /** @throws InvalidArgument naming the field that is out of its range */
+    /** @throws InvalidArgument if a field is out of range */
     public CallContext {
         deadline.ifPresent(remaining -> {
             if (remaining.isNegative()) {
-                throw new InvalidArgument("deadlineMillis", remaining.toMillis() + " is not within 0..");
+                throw new InvalidArgument("deadlineMillis", "must be at least 0, got " + remaining.toMillis());
             }
         });
         if (attempt < 0) {
-            throw new InvalidArgument("attempt", attempt + " is not within 0..");
+            throw new InvalidArgument("attempt", "must be at least 0, got " + attempt);
         }
         caller.ifPresent(text -> Text.checked("caller", text, CALLER_BYTES_MAX));
         traceParent.ifPresent(text -> Text.checked("traceParent", text, TRACE_PARENT_BYTES_MAX));
         token.ifPresent(text -> Text.checked("token", text, TOKEN_BYTES_MAX));
     }
 
-    /** What travels. */
+    /** Creates a context without a caller address. */
     public CallContext(
             Optional<Duration> deadline,
             Criticality criticality,
@@ -59,12 +59,12 @@ public record CallContext(
         this(deadline, criticality, caller, traceParent, token, attempt, Optional.empty());
     }
 
-    /** The same, of which it is known where it came from. */
+    /** Returns a copy with the caller's address. */
     public CallContext withFrom(String address) {
         return new CallContext(deadline, criticality, caller, traceParent, token, attempt, Optional.of(address));
     }
 
-    /** The same, for a caller that waits this long from now on. */
+    /** Returns a copy whose deadline is the given time from now. */
     public CallContext withDeadline(Duration remaining) {
         return new CallContext(Optional.of(remaining), criticality, caller, traceParent, token, attempt, from);
     }
@@ -77,7 +77,7 @@ public record CallContext(
         return new CallContext(deadline, criticality, caller, traceParent, newToken, attempt, from);
     }
 
-    /** Without the token: what is written here may end in a log. */
+    /** Omits the token, because the result may be logged. */
     @Override
     public String toString() {
         return "CallContext[deadline=" + deadline + ", criticality=" + criticality + ", caller=" + caller

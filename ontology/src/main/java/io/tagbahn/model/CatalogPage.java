@@ -4,11 +4,11 @@ package io.tagbahn.model;
 import java.util.List;
 
 /**
- * A part of all entries, or of what happened to them since.
+ * A page of the catalog: registered entries, or additions and removals since the previous page.
  *
- * @param token where to go on
- * @param more whether more can be had at once
- * @param reset whether a new copy begins here
+ * @param token the position from which to request the next page
+ * @param more whether another page is available immediately
+ * @param reset whether the reader must discard its copy and start over from this page
  */
 public record CatalogPage(List<String> added, List<String> removed, String token, boolean more, boolean reset) {
 

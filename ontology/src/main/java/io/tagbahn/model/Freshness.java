@@ -4,19 +4,19 @@ package io.tagbahn.model;
 import java.time.Duration;
 
 /**
- * How old an answer was when it was handed out.
+ * The age of a result at the time it was returned.
  *
- * @param age since the registry gave it; zero where it was asked for this call
- * @param stale whether it stands in for one that the registry could not give: what it says may have changed meanwhile
+ * @param age time since the registry produced the result; zero if it was fetched for this call
+ * @param stale whether it is a cached result, used because the registry could not respond, and so may be out of date
  */
 public record Freshness(Duration age, boolean stale) {
 
-    /** An answer to this very call. */
+    /** The freshness of a result fetched for this call. */
     public static final Freshness NOW = new Freshness(Duration.ZERO, false);
 
     public Freshness {
         if (age.isNegative()) {
-            throw new IllegalArgumentException("age " + age + " < 0");
+            throw new IllegalArgumentException("age must be at least 0, got " + age);
         }
     }
 }

@@ -4,17 +4,17 @@ package io.tagbahn.model;
 import java.time.Duration;
 
 /**
- * How the registry itself finds out whether an instance works, besides the instance's heartbeats.
+ * An active health check that the registry runs in addition to the instance's heartbeats.
  *
- * <p>The check goes to the instance's own host, always; which of its ports can be said.
+ * <p>The check always targets the instance's own host; only the port can be chosen.
  *
- * @param portName one of the instance's named ports; empty for its main one
- * @param tls whether the instance is spoken to by TLS. Its certificate isn't verified: nothing is told that others may
- *     not know, and what is asked is whether it works
- * @param interval between the beginnings of two checks, 500 ms to one hour
- * @param timeout until a check counts as failed, 10 ms to 60 s and at most the interval
- * @param up checks that must pass in a row until a failing instance is handed out again, 1..100
- * @param down checks that must fail in a row until it isn't any more, 1..100
+ * @param portName one of the instance's named ports, or empty for its main port
+ * @param tls whether to connect with TLS. The certificate is not verified, because the check sends no secrets and tests
+ *     only liveness
+ * @param interval time between the starts of two checks, 500 ms to one hour
+ * @param timeout time after which a check fails, 10 ms to 60 s and at most the interval
+ * @param up consecutive successes that make a failing instance healthy again, 1 to 100
+ * @param down consecutive failures that make an instance unhealthy, 1 to 100
  */
 public record HealthCheck(
         HealthProbe probe, String portName, boolean tls, Duration interval, Duration timeout, int up, int down) {
@@ -29,7 +29,7 @@ public record HealthCheck(
     public static final int UP_DEFAULT = 2;
     public static final int DOWN_DEFAULT = 3;
 
-    /** @throws InvalidArgument naming the field that is out of its range */
+    /** @throws InvalidArgument if a field is out of range */
     public HealthCheck {
         if (!portName.isEmpty()) {
             Text.checked("portName", portName, Instance.PORT_NAME_BYTES_MAX);
@@ -41,22 +41,22 @@ public record HealthCheck(
         checkTimes("down", down);
     }
 
-    /** A check of the instance's main port with the usual times. */
+    /** Returns a check of the main port with the defaults: every 10 s, a 2 s timeout, 2 successes, 3 failures. */
     public static HealthCheck of(HealthProbe probe) {
         return new HealthCheck(probe, "", false, INTERVAL_DEFAULT, TIMEOUT_DEFAULT, UP_DEFAULT, DOWN_DEFAULT);
     }
 
-    /** The same at another port of the instance. */
+    /** Returns a copy that checks the given named port. */
     public HealthCheck withPortName(String newPortName) {
         return new HealthCheck(probe, newPortName, tls, interval, timeout, up, down);
     }
 
-    /** The same by TLS. */
+    /** Returns a copy that connects with TLS. */
     public HealthCheck withTls() {
         return new HealthCheck(probe, portName, true, interval, timeout, up, down);
     }
 
-    /** The same at other times; a time-out longer than the interval becomes the interval. */
+    /** Returns a copy with the given interval. A longer timeout is shortened to the interval. */
     public HealthCheck every(Duration newInterval) {
         Duration newTimeout = timeout.compareTo(newInterval) > 0 ? newInterval : timeout;
         return new HealthCheck(probe, portName, tls, newInterval, newTimeout, up, down);
@@ -66,12 +66,12 @@ public record HealthCheck(
         return new HealthCheck(probe, portName, tls, interval, newTimeout, up, down);
     }
 
-    /** The same with other numbers of checks in a row. */
+    /** Returns a copy with the given success and failure thresholds. */
     public HealthCheck withTimes(int newUp, int newDown) {
         return new HealthCheck(probe, portName, tls, interval, timeout, newUp, newDown);
     }
 
-    /** One spelling of all that it says, the same everywhere. */
+    /** Returns the canonical text of all fields, which is identical on every node. */
     public String text() {
         return probe.text() + (tls ? " tls" : "") + " port=" + portName + " interval=" + interval.toMillis()
                 + " timeout=" + timeout.toMillis() + " up=" + up + " down=" + down;
@@ -80,9 +80,9 @@ public record HealthCheck(
     private static Duration checked(String field, Duration time, Duration least, Duration most) {
         if (time.compareTo(least) < 0 || time.compareTo(most) > 0) {
             throw new InvalidArgument(
-                    field, text(time) + " is not within " + least.toMillis() + ".." + most.toMillis());
+                    field, "must be between " + least.toMillis() + " and " + most.toMillis() + ", got " + text(time));
         }
-        return Duration.ofMillis(time.toMillis()); // what others are told
+        return Duration.ofMillis(time.toMillis()); // the wire format has millisecond precision
     }
 
     private static String text(Duration time) {
@@ -91,7 +91,7 @@ public record HealthCheck(
 
     private static void checkTimes(String field, int times) {
         if (times < 1 || times > TIMES_MAX) {
-            throw new InvalidArgument(field, times + " is not within 1.." + TIMES_MAX);
+            throw new InvalidArgument(field, "must be between 1 and " + TIMES_MAX + ", got " + times);
         }
     }
 }

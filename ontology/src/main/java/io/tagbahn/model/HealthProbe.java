@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** What a health check asks of an instance. */
+/** The request that a health check makes: TCP, HTTP or gRPC. */
 public sealed interface HealthProbe {
 
-    /** The probe in one text, as the command line takes it: {@code tcp}, {@code http=/ready}, {@code grpc=obras.v1}. */
+    /** Returns the probe in command-line syntax: {@code tcp}, {@code http=/ready} or {@code grpc=shop.v1}. */
     String text();
 
-    /** The instance takes a connection. */
+    /** Passes if the instance accepts a connection. */
     record Tcp() implements HealthProbe {
         @Override
         public String text() {
@@ -16,10 +16,10 @@ public sealed interface HealthProbe {
     }
 
     /**
-     * The instance answers a GET with a status of 200 to 299; where it is redirected to isn't followed.
+     * Passes if a GET returns a status from 200 to 299. Redirects are not followed.
      *
-     * @param path with its query, 1 to 2048 characters of printable ASCII that begin with '/'
-     * @param host of the Host header, at most 255 characters of a host and port; empty for the instance's own address
+     * @param path the path and query: 1 to 2048 printable ASCII characters, starting with '/'
+     * @param host the Host header, at most 255 characters, or empty for the instance's address
      */
     record Http(String path, String host) implements HealthProbe {
 
@@ -30,15 +30,15 @@ public sealed interface HealthProbe {
             if (path.length() > PATH_CHARS_MAX || !path.startsWith("/") || !isVisible(path)) {
                 throw new InvalidArgument(
                         "path",
-                        "is not '/' and what may follow it: 1.." + PATH_CHARS_MAX
-                                + " characters of ASCII without blanks");
+                        "must start with '/' and have at most " + PATH_CHARS_MAX + " ASCII characters without spaces");
             }
             if (host.length() > HOST_CHARS_MAX
                     || !host.chars()
                             .allMatch(c -> c < 0x80 && (Character.isLetterOrDigit(c) || "-._:[]".indexOf(c) >= 0))) {
                 throw new InvalidArgument(
                         "hostHeader",
-                        "is no host with a port: 0.." + HOST_CHARS_MAX + " letters, digits, and characters of -._:[]");
+                        "must be a host with an optional port: at most " + HOST_CHARS_MAX
+                                + " letters, digits or characters of -._:[]");
             }
         }
 
@@ -49,9 +49,9 @@ public sealed interface HealthProbe {
     }
 
     /**
-     * The instance answers SERVING to {@code grpc.health.v1.Health/Check}, over HTTP/2.
+     * Passes if {@code grpc.health.v1.Health/Check} returns SERVING over HTTP/2.
      *
-     * @param service that is asked for, at most 255 characters of printable ASCII; empty for the server as a whole
+     * @param service the service to check, at most 255 printable ASCII characters, or empty for the whole server
      */
     record Grpc(String service) implements HealthProbe {
 
@@ -60,7 +60,7 @@ public sealed interface HealthProbe {
         public Grpc {
             if (service.length() > SERVICE_CHARS_MAX || !isVisible(service)) {
                 throw new InvalidArgument(
-                        "grpcService", "is not 0.." + SERVICE_CHARS_MAX + " characters of ASCII without blanks");
+                        "grpcService", "must have at most " + SERVICE_CHARS_MAX + " ASCII characters without spaces");
             }
         }
 
@@ -70,7 +70,7 @@ public sealed interface HealthProbe {
         }
     }
 
-    /** Reads the text of a probe; the Host header of HTTP is the instance's own address. */
+    /** Parses the syntax of {@link #text()}. An HTTP probe uses the instance's address as its Host header. */
     static HealthProbe parse(String text) {
         int equals = text.indexOf('=');
         String kind = equals < 0 ? text : text.substring(0, equals);
@@ -78,13 +78,14 @@ public sealed interface HealthProbe {
         return switch (kind) {
             case "tcp" -> {
                 if (equals >= 0) {
-                    throw new InvalidArgument("check", "'" + text + "': tcp takes nothing behind it");
+                    throw new InvalidArgument("check", "tcp takes no value, got '" + text + "'");
                 }
                 yield new Tcp();
             }
             case "http" -> new Http(equals < 0 ? "/" : rest, "");
             case "grpc" -> new Grpc(rest);
-            default -> throw new InvalidArgument("check", "'" + text + "' is none of tcp, http=/PATH and grpc=SERVICE");
+            default ->
+                throw new InvalidArgument("check", "must be one of tcp, http=/PATH, grpc=SERVICE, got '" + text + "'");
         };
     }
 

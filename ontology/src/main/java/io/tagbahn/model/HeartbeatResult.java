@@ -4,10 +4,10 @@ package io.tagbahn.model;
 import java.util.List;
 
 /**
- * Which of the leases in a heartbeat were not renewed.
+ * The leases that a heartbeat did not renew.
  *
- * @param unknown the registry does not know these: register again, in full
- * @param superseded a newer registration of the same instance exists: another process has taken its place
+ * @param unknown leases that the registry does not know; register these instances again with all their tags
+ * @param superseded leases replaced by a newer registration of the same instance id, made by another process
  */
 public record HeartbeatResult(List<LeaseRef> unknown, List<LeaseRef> superseded) {
 

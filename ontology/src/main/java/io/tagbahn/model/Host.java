@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host that callers connect to, in one canonical spelling: IPv4 as a dotted quad, IPv6 without brackets as RFC 5952
- * writes it, a host name in lower case.
+ * An IP address or host name in canonical form: IPv4 as a dotted quad, IPv6 as in RFC 5952 without brackets, a name in
+ * lower case.
  *
- * <p>An IPv4-mapped IPv6 address is the IPv4 address that it stands for. A zone index ({@code %eth0}) is refused: it
- * means something on one machine only. No name is ever looked up here.
+ * <p>An IPv4-mapped IPv6 address becomes the IPv4 address. A zone index ({@code %eth0}) is rejected because it is
+ * meaningful on one machine only. This class never resolves names.
  */
 public final class Host {
 
@@ -30,10 +30,15 @@ public final class Host {
         this.address = address;
     }
 
-    /** @throws InvalidArgument with field {@code host} where the text is no address and no host name */
+    /**
+     * Parses an address or host name.
+     *
+     * @throws InvalidArgument with field {@code host} if the text is neither
+     */
     public static Host parse(String text) {
         if (text.isEmpty() || text.length() > TEXT_CHARS_MAX) {
-            throw new InvalidArgument("host", "an IPv4 or IPv6 address or a host name of at most 253 characters");
+            throw new InvalidArgument(
+                    "host", "must be an IPv4 or IPv6 address, or a host name of at most 253 characters");
         }
         boolean bracketed = text.startsWith("[") && text.endsWith("]");
         String bare = bracketed ? text.substring(1, text.length() - 1) : text;
@@ -41,13 +46,15 @@ public final class Host {
             return ofIpv6(bare);
         }
         if (bracketed) {
-            throw new InvalidArgument("host", "only an IPv6 address may stand in brackets");
+            throw new InvalidArgument("host", "only an IPv6 address may be in brackets");
         }
         int[] quad = dottedQuad(bare);
         return quad == null ? ofName(bare) : ofIpv4(bare, quad);
     }
 
-    /** Four numbers of up to three digits without a zero in front, with dots between; null for any other text. */
+    /**
+     * Parses four dot-separated numbers of up to three digits without leading zeros; returns null for any other text.
+     */
     private static int @Nullable [] dottedQuad(String text) {
         int[] parts = new int[4];
         int part = 0;
@@ -71,7 +78,7 @@ public final class Host {
         byte[] bytes = new byte[4];
         for (int i = 0; i < 4; i++) {
             if (parts[i] > 255) {
-                throw new InvalidArgument("host", "not an IPv4 address: each part is 0..255");
+                throw new InvalidArgument("host", "invalid IPv4 address: each part must be between 0 and 255");
             }
             bytes[i] = (byte) parts[i];
         }
@@ -80,43 +87,43 @@ public final class Host {
 
     private static Host ofIpv6(String text) {
         if (text.indexOf('%') >= 0) {
-            throw new InvalidArgument("host", "a zone index means nothing on other machines: leave it out");
+            throw new InvalidArgument("host", "a zone index is meaningless on other machines; remove it");
         }
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c > 0x7F || (Character.digit(c, 16) < 0 && c != ':' && c != '.')) {
-                throw new InvalidArgument("host", "not an IPv6 address (a port belongs into its own field)");
+                throw new InvalidArgument("host", "invalid IPv6 address (give the port separately)");
             }
         }
         try {
-            // With a colon inside, getByName takes a literal address only and never asks a resolver.
+            // getByName treats text with a colon as a literal address and never queries a resolver.
             return ofAddress(InetAddress.getByName(text).getAddress());
         } catch (UnknownHostException e) {
-            throw new InvalidArgument("host", "not an IPv6 address (a port belongs into its own field)");
+            throw new InvalidArgument("host", "invalid IPv6 address (give the port separately)");
         }
     }
 
     private static Host ofName(String text) {
         String name = text.toLowerCase(Locale.ROOT);
         if (name.length() > NAME_CHARS_MAX) {
-            throw new InvalidArgument("host", "a host name has at most " + NAME_CHARS_MAX + " characters");
+            throw new InvalidArgument("host", "a host name must have at most " + NAME_CHARS_MAX + " characters");
         }
         String[] labels = name.split("\\.", -1);
         for (String label : labels) {
             if (!LABEL.matcher(label).matches()) {
                 throw new InvalidArgument(
                         "host",
-                        "not a host name: labels of 1..63 letters, digits, '-' and '_', separated by dots"
-                                + " (other scripts in their xn-- form)");
+                        "invalid host name: use dot-separated labels of 1 to 63 letters, digits, "
+                                + "'-' and '_' (write other scripts in xn-- form)");
             }
         }
         if (labels[labels.length - 1].chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw new InvalidArgument("host", "neither an IPv4 address nor a host name");
+            throw new InvalidArgument("host", "is neither an IPv4 address nor a host name");
         }
         return new Host(name, Optional.empty());
     }
 
-    /** The host with this address: 4 or 16 bytes in network byte order. */
+    /** Returns the host for an address of 4 or 16 bytes in network byte order. */
     public static Host ofAddress(byte[] bytes) {
         InetAddress address = inetAddress(bytes);
         String value = address instanceof Inet4Address ? address.getHostAddress() : rfc5952(address.getAddress());
@@ -127,7 +134,7 @@ public final class Host {
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("an address of " + bytes.length + " bytes", e);
+            throw new IllegalArgumentException("an address must have 4 or 16 bytes, got " + bytes.length, e);
         }
     }
 
@@ -137,7 +144,7 @@ public final class Host {
             groups[i] = (bytes[2 * i] & 0xFF) << 8 | (bytes[2 * i + 1] & 0xFF);
         }
         int zerosAt = -1;
-        int zeros = 1; // a single zero group is written out
+        int zeros = 1; // a single zero group is not compressed
         for (int i = 0; i < 8; i++) {
             int run = 0;
             while (i + run < 8 && groups[i + run] == 0) {
@@ -163,12 +170,12 @@ public final class Host {
         return text.toString();
     }
 
-    /** The address; absent where the host is given by name. */
+    /** Returns the IP address, or empty if the host is a name. */
     public Optional<InetAddress> address() {
         return address;
     }
 
-    /** The canonical spelling, IPv6 without brackets. */
+    /** Returns the canonical form, without brackets for IPv6. */
     @Override
     public String toString() {
         return value;

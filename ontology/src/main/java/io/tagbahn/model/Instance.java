@@ -8,12 +8,13 @@ import java.util.TreeMap;
 /**
  * One running copy of a service.
  *
- * @param port the main port, 1..65535
- * @param namedPorts further ports by name, at most 64
- * @param weight share of the traffic, 0..65535; one of 0 is handed out and takes no traffic from clients that balance
- * @param metadata free text by key, at most 65536 bytes of UTF-8 in all
- * @param status what the instance says of itself
- * @param check how the registry itself is to check the instance; absent where it isn't to
+ * @param port the main port, 1 to 65535
+ * @param namedPorts additional ports by name, at most 64
+ * @param weight relative share of traffic, 0 to 65535. Lookups return an instance of weight 0, but load balancers skip
+ *     it
+ * @param metadata free-form key-value pairs, at most 65536 UTF-8 bytes in total
+ * @param status the status that the instance reports
+ * @param check the health check that the registry runs, if any
  */
 public record Instance(
         InstanceId id,
@@ -33,14 +34,15 @@ public record Instance(
     public static final int PORT_NAME_BYTES_MAX = 255;
     public static final int METADATA_BYTES_MAX = 65536;
 
-    /** @throws InvalidArgument naming the field that is out of its range */
+    /** @throws InvalidArgument if a field is out of range */
     public Instance {
         checkPort("port", port);
         if (weight < 0 || weight > WEIGHT_MAX) {
-            throw new InvalidArgument("weight", weight + " is not within 0.." + WEIGHT_MAX);
+            throw new InvalidArgument("weight", "must be between 0 and " + WEIGHT_MAX + ", got " + weight);
         }
         if (namedPorts.size() > NAMED_PORTS_MAX) {
-            throw new InvalidArgument("namedPorts", namedPorts.size() + " entries; at most " + NAMED_PORTS_MAX);
+            throw new InvalidArgument(
+                    "namedPorts", "must have at most " + NAMED_PORTS_MAX + " entries, got " + namedPorts.size());
         }
         namedPorts.forEach((name, value) -> {
             Text.checked("namedPorts", name, PORT_NAME_BYTES_MAX);
@@ -51,13 +53,15 @@ public record Instance(
                 && !check.get().portName().isEmpty()
                 && !namedPorts.containsKey(check.get().portName())) {
             throw new InvalidArgument(
-                    "check.portName", "'" + check.get().portName() + "' is none of the instance's named ports");
+                    "check.portName",
+                    "must be one of the instance's named ports, got '"
+                            + check.get().portName() + "'");
         }
         namedPorts = Map.copyOf(namedPorts);
         metadata = Map.copyOf(metadata);
     }
 
-    /** An instance that the registry doesn't check by itself. */
+    /** Creates an instance without a health check. */
     public Instance(
             InstanceId id,
             ServiceName serviceName,
@@ -71,7 +75,7 @@ public record Instance(
         this(id, serviceName, host, port, namedPorts, locality, weight, metadata, status, Optional.empty());
     }
 
-    /** An instance of which no more is known than what is needed to call it. */
+    /** Returns an instance with the default id and weight, status UP, and no other attributes. */
     public static Instance of(ServiceName serviceName, HostPort address) {
         return new Instance(
                 InstanceId.of(serviceName, address.host(), address.port()),
@@ -115,13 +119,13 @@ public record Instance(
                 : new Instance(id, serviceName, host, port, namedPorts, locality, weight, metadata, newStatus, check);
     }
 
-    /** The same, checked by the registry in this way. */
+    /** Returns a copy with the given health check. */
     public Instance withCheck(HealthCheck newCheck) {
         return new Instance(
                 id, serviceName, host, port, namedPorts, locality, weight, metadata, status, Optional.of(newCheck));
     }
 
-    /** The port that the check goes to. */
+    /** Returns the port that the health check targets. */
     public int checkedPort() {
         return check.map(HealthCheck::portName)
                 .filter(name -> !name.isEmpty())
@@ -129,14 +133,17 @@ public record Instance(
                 .orElse(port);
     }
 
-    /** Whether a check of the one says the same of the other: it asks the same at the same address. */
+    /**
+     * Returns whether both instances have the same check at the same address, so that one's result applies to the
+     * other.
+     */
     public boolean isCheckedAs(Instance other) {
         return check.equals(other.check) && host.equals(other.host) && checkedPort() == other.checkedPort();
     }
 
     private static void checkPort(String field, int port) {
         if (port < 1 || port > 65535) {
-            throw new InvalidArgument(field, port + " is not within 1..65535");
+            throw new InvalidArgument(field, "must be between 1 and 65535, got " + port);
         }
     }
 
@@ -146,15 +153,16 @@ public record Instance(
             int key = Text.utf8Bytes(entry.getKey());
             int value = Text.utf8Bytes(entry.getValue());
             if (key < 0 || value < 0) {
-                throw new InvalidArgument("metadata", "holds a lone surrogate, which is no Unicode character");
+                throw new InvalidArgument("metadata", "contains a lone surrogate, which is not valid Unicode");
             }
             if (key == 0) {
-                throw new InvalidArgument("metadata", "holds an empty key");
+                throw new InvalidArgument("metadata", "contains an empty key");
             }
             bytes += key + value;
         }
         if (bytes > METADATA_BYTES_MAX) {
-            throw new InvalidArgument("metadata", bytes + " bytes of UTF-8 in all; at most " + METADATA_BYTES_MAX);
+            throw new InvalidArgument(
+                    "metadata", "must have at most " + METADATA_BYTES_MAX + " bytes of UTF-8 in total, got " + bytes);
         }
     }
 }

@@ -2,25 +2,25 @@
 package io.tagbahn.model;
 
 /**
- * The identity of one running copy of a service, unique in the registry; compared character by character.
+ * Identifies an instance within the registry. Ids are compared character by character.
  *
- * <p>1..512 bytes of UTF-8, no control or line-separating characters, no blanks at either end. Slashes, percent signs,
- * hashes, question marks and letters of any script are allowed and mean nothing.
+ * <p>An id has 1 to 512 UTF-8 bytes, no control characters or line separators, and no leading or trailing whitespace.
+ * Slashes, percent signs, hashes, question marks and letters of any script are allowed and have no special meaning.
  */
 public record InstanceId(String value) implements Comparable<InstanceId> {
 
-    /** Longest id, in bytes of UTF-8. */
+    /** Maximum length of an id, in UTF-8 bytes. */
     public static final int BYTES_MAX = 512;
 
-    /** @throws InvalidArgument where the id is not allowed */
+    /** @throws InvalidArgument if the id is invalid */
     public InstanceId {
         Text.checked("id", value, BYTES_MAX);
         if (Text.hasOuterBlank(value)) {
-            throw new InvalidArgument("id", "begins or ends with a blank");
+            throw new InvalidArgument("id", "starts or ends with whitespace");
         }
     }
 
-    /** The id of an instance that names none: {@code serviceName/host:port}. */
+    /** Returns the default id, {@code serviceName/host:port}. */
     public static InstanceId of(ServiceName serviceName, Host host, int port) {
         return new InstanceId(serviceName.value() + "/" + new HostPort(host, port));
     }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** Whether an instance is handed out; later constants are stricter. */
+/** The status of an instance. Lookups return only instances that are {@code UP}. Later constants are stricter. */
 public enum InstanceStatus {
     UP,
-    /** Finishes what it has, takes nothing new: not handed out. */
+    /** Finishing its current work and accepting no new calls. */
     DRAINING,
-    /** Taken out: not handed out, whatever its heartbeats say. */
+    /** Taken out of service, regardless of heartbeats. */
     OUT_OF_SERVICE;
 
-    /** The stricter of what two sides say. */
+    /** Returns the stricter of this status and the other. */
     public InstanceStatus stricter(InstanceStatus other) {
         return compareTo(other) >= 0 ? this : other;
     }

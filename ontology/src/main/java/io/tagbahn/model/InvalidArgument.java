@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** A value that is not allowed; nothing was changed. Sending it again will not help. */
+/** A value is invalid. Nothing was changed, and retrying will not help. */
 public final class InvalidArgument extends RegistryException {
 
     private final String field;
     private final String reason;
 
     /**
-     * @param field the field at fault, as a path such as {@code serviceTags[3]}
-     * @param reason what is wrong with it, and the legal range where there is one
+     * @param field path of the invalid field, such as {@code serviceTags[3]}
+     * @param reason what is wrong with the value, including the valid range if there is one
      */
     public InvalidArgument(String field, String reason) {
         super(field + ": " + reason);
@@ -25,12 +25,12 @@ public final class InvalidArgument extends RegistryException {
         return reason;
     }
 
-    /** The same complaint about the field where the value was found. */
+    /** Returns the same error for another field path, for example {@code serviceTags[3]} instead of {@code tag}. */
     public InvalidArgument at(String path) {
         return new InvalidArgument(path, reason);
     }
 
-    /** The same complaint, its field being a part of {@code parent}. */
+    /** Returns the same error with {@code parent} prepended to the field path. */
     public InvalidArgument within(String parent) {
         return new InvalidArgument(parent + "." + field, reason);
     }

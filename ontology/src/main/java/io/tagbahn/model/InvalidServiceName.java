@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** A service name that is empty or not allowed; nothing was changed. */
+/** A service name is empty or invalid. Nothing was changed. */
 public final class InvalidServiceName extends RegistryException {
 
     private final String serviceName;

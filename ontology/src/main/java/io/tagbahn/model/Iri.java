@@ -4,10 +4,10 @@ package io.tagbahn.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An absolute IRI (RFC 3987). Two are equal where all their characters are.
+ * An absolute IRI (RFC 3987). IRIs are compared character by character.
  *
- * <p>Refused besides what the RFC forbids: http and https without a host, and the schemes that a browser would execute
- * (javascript, vbscript, data), because tags are shown as links.
+ * <p>In addition to what the RFC forbids, this type rejects http and https IRIs without a host. It also rejects the
+ * schemes that a browser would execute (javascript, vbscript, data), because tags are displayed as links.
  */
 public record Iri(String value) implements Tag, Term {
 
@@ -15,7 +15,7 @@ public record Iri(String value) implements Tag, Term {
     private static final String[] EXECUTABLE_SCHEMES = {"javascript", "vbscript", "data"};
     private static final boolean[] LEGAL_ASCII = legalAscii();
 
-    /** @throws InvalidArgument with field {@code iri} */
+    /** @throws InvalidArgument with field {@code iri} if the value is not a valid absolute IRI */
     public Iri {
         String problem = problem(value);
         if (problem != null) {
@@ -38,13 +38,13 @@ public record Iri(String value) implements Tag, Term {
         return ntriples();
     }
 
-    /** What is wrong with a text as an absolute IRI, or null where it is one. */
+    /** Returns why the text is not a valid absolute IRI, or null if it is valid. */
     static @Nullable String problem(String text) {
         int colon = schemeEnd(text);
         if (colon < 0) {
             return text.startsWith("_:")
-                    ? "is a blank node, which means nothing outside its document"
-                    : "is no absolute IRI: it has no scheme";
+                    ? "is a blank node, which has no meaning outside its document"
+                    : "is not an absolute IRI: it has no scheme";
         }
         int length = text.length();
         for (int i = colon + 1; i < length; i++) {
@@ -54,11 +54,11 @@ public record Iri(String value) implements Tag, Term {
                     return illegal(c, i);
                 }
                 if (c == '%' && !isHexPair(text, i + 1)) {
-                    return "holds a percent sign without two hexadecimal digits at offset " + i;
+                    return "contains a percent sign without two hexadecimal digits at offset " + i;
                 }
             } else if (Character.isSurrogate(c)) {
                 if (!Text.isPairAt(text, i)) {
-                    return "holds a lone surrogate at offset " + i + ", which is no Unicode character";
+                    return "contains a lone surrogate at offset " + i + ", which is not valid Unicode";
                 }
                 i++;
             } else if (Text.isControl(c)) {
@@ -71,7 +71,7 @@ public record Iri(String value) implements Tag, Term {
         return isExecutable(text, colon) ? "has a scheme that a browser would execute" : null;
     }
 
-    /** Where the scheme of an IRI ends: the index of its colon, or -1 where there is no scheme. */
+    /** Returns the index of the colon that ends the scheme, or -1 if there is no scheme. */
     static int schemeEnd(String text) {
         int length = text.length();
         for (int i = 0; i < length; i++) {
@@ -103,7 +103,7 @@ public record Iri(String value) implements Tag, Term {
         return at + 1 < text.length() && Text.hexDigit(text.charAt(at)) >= 0 && Text.hexDigit(text.charAt(at + 1)) >= 0;
     }
 
-    /** Where the authority that begins at an offset ends. */
+    /** Returns the end offset of the authority that begins at {@code start}. */
     static int authorityEnd(String text, int start) {
         int length = text.length();
         for (int end = start; end < length; end++) {
@@ -121,21 +121,21 @@ public record Iri(String value) implements Tag, Term {
         }
         int start = colon + 3;
         int end = authorityEnd(text, start);
-        // Searching forwards is many times as fast, and hardly any has a user.
+        // indexOf is much faster than lastIndexOf, and few IRIs have user info.
         int host = text.indexOf('@') < 0 ? start : Math.max(start, text.lastIndexOf('@', end - 1) + 1);
         int port = host < end && text.charAt(host) == '[' ? text.indexOf(']', host) + 1 : text.indexOf(':', host);
         if (port < 0 || port > end) {
             port = end;
         }
         if (host == end || port <= host) {
-            return port == 0 ? "has a host that opens a bracket and does not close it" : "has no host";
+            return port == 0 ? "has a host with an unclosed bracket" : "has no host";
         }
         if (port < end && text.charAt(port) != ':') {
-            return "has a host that goes on after its closing bracket";
+            return "has extra characters after the host's closing bracket";
         }
         for (int i = port + 1; i < end; i++) {
             if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-                return "has a port that is no number";
+                return "has a port that is not a number";
             }
         }
         return null;
@@ -143,7 +143,7 @@ public record Iri(String value) implements Tag, Term {
 
     private static String illegal(char c, int offset) {
         String shown = c > 0x20 && c < 0x7F ? "'" + c + "'" : Text.codePoint(c);
-        return "holds " + shown + " at offset " + offset + ", which no IRI may hold";
+        return "contains " + shown + " at offset " + offset + ", which is not allowed in an IRI";
     }
 
     private static boolean[] legalAscii() {

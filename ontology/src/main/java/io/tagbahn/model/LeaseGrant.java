@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the registry answers to a registration.
+ * The registry's response to a registration.
  *
- * @param generation grows with every registration of the instance
- * @param lease how long the registration lives without a heartbeat
- * @param heartbeat how often to send one
- * @param copiesMade copies of the record made before this answer
- * @param copiesWanted copies that the cluster keeps
+ * @param generation increases with each registration of the instance
+ * @param lease how long the registration lasts without a heartbeat
+ * @param heartbeat how often to send a heartbeat
+ * @param copiesMade number of replicas that stored the record before this response
+ * @param copiesWanted number of replicas that should store it
  */
 public record LeaseGrant(
         InstanceId instanceId,

@@ -2,8 +2,8 @@
 package io.tagbahn.model;
 
 /**
- * One generation of an instance's registration.
+ * Identifies one generation of an instance's registration.
  *
- * @param generation 0 stands for the present one, where a call allows it
+ * @param generation the generation, or 0 for the current one in calls that allow it
  */
 public record LeaseRef(InstanceId instanceId, long generation) {}

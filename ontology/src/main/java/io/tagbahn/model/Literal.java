@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A text with a datatype or a language, in canonical form: literals of one datatype that have the same value are equal.
+ * An RDF literal in canonical form. Literals with the same datatype and value are equal.
  *
- * <p>The numeric types, boolean and dateTime of XML Schema 1.0 are brought to the canonical form of that
- * recommendation; text that the datatype doesn't allow stays as it is, and equals only itself.
+ * <p>The numeric types, boolean and dateTime are converted to their canonical form in XML Schema 1.0. Text that is
+ * invalid for its datatype is kept as is, and equals only itself.
  *
- * @param language lower case; present exactly where the datatype is rdf:langString and a language was given
+ * @param language the language tag in lower case; present only if one was given, and then the datatype is
+ *     rdf:langString
  */
 public record Literal(String lexical, Iri datatype, Optional<String> language) implements Term {
 
@@ -19,34 +20,37 @@ public record Literal(String lexical, Iri datatype, Optional<String> language) i
     static final Iri LANG_STRING = new Iri("http://www.w3.org/1999/02/22-rdf-syntax-ns#langString");
     private static final Pattern LANGUAGE = Pattern.compile("[a-zA-Z]+(-[a-zA-Z0-9]+)*");
 
-    /** @throws InvalidArgument with field {@code literal} where the text is not Unicode or the language is none */
+    /**
+     * @throws InvalidArgument with field {@code literal} if the text is not valid Unicode or the language tag is
+     *     invalid
+     */
     public Literal {
         if (Text.utf8Bytes(lexical) < 0) {
-            throw new InvalidArgument("literal", "holds a lone surrogate, which is no Unicode character");
+            throw new InvalidArgument("literal", "contains a lone surrogate, which is not valid Unicode");
         }
         if (language.isPresent()) {
             if (!datatype.equals(LANG_STRING)) {
                 throw new InvalidArgument("literal", "has both a language and the datatype " + datatype);
             }
             if (!LANGUAGE.matcher(language.get()).matches()) {
-                throw new InvalidArgument("literal", "has the language '" + language.get() + "', which is none");
+                throw new InvalidArgument("literal", "has the invalid language tag '" + language.get() + "'");
             }
             language = Optional.of(language.get().toLowerCase(Locale.ROOT));
         }
         lexical = XsdForm.canonical(lexical, datatype.value());
     }
 
-    /** A plain text. */
+    /** Returns an xsd:string literal. */
     public static Literal of(String text) {
         return new Literal(text, XSD_STRING, Optional.empty());
     }
 
-    /** A text of a datatype. */
+    /** Returns a typed literal. */
     public static Literal of(String lexical, Iri datatype) {
         return new Literal(lexical, datatype, Optional.empty());
     }
 
-    /** A text in a language. */
+    /** Returns a language-tagged literal. */
     public static Literal inLanguage(String text, String language) {
         return new Literal(text, LANG_STRING, Optional.of(language));
     }
@@ -71,7 +75,7 @@ public record Literal(String lexical, Iri datatype, Optional<String> language) i
         return out.toString();
     }
 
-    /** A number of characters that {@link #ntriples} does not exceed: of the text, each may become an escape of six. */
+    /** Returns an upper bound on the length of {@link #ntriples}. An escaped character takes up to six. */
     int ntriplesCharsMax() {
         return 6 * lexical.length()
                 + datatype.value().length()
@@ -84,7 +88,7 @@ public record Literal(String lexical, Iri datatype, Optional<String> language) i
         return ntriples();
     }
 
-    /** Whether nothing in a text has to be escaped, for the usual text. */
+    /** Fast path: returns true if the text is printable ASCII that needs no escaping. */
     private static boolean isPlain(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -3,25 +3,25 @@ package io.tagbahn.model;
 
 import java.util.Optional;
 
-/** Where something runs: a machine, the zone that it stands in, the region that the zone belongs to. */
+/** The location of a process: its machine ({@code node}), zone and region. */
 public record Locality(Optional<String> node, Optional<String> zone, Optional<String> region) {
 
-    /** Longest name of a place, in bytes of UTF-8. */
+    /** Maximum length of each name, in UTF-8 bytes. */
     public static final int BYTES_MAX = 255;
 
-    /** A place of which nothing is known. */
+    /** A locality with no known parts. */
     public static final Locality UNKNOWN = new Locality(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** @throws InvalidArgument where a name is empty, too long or holds a control character */
+    /** @throws InvalidArgument if a name is empty, too long or contains a control character */
     public Locality {
         node.ifPresent(name -> Text.checked("node", name, BYTES_MAX));
         zone.ifPresent(name -> Text.checked("zone", name, BYTES_MAX));
         region.ifPresent(name -> Text.checked("region", name, BYTES_MAX));
     }
 
-    /** How near another place is to this one: 0 is the same node, 1 the same zone, 2 the same region, 3 elsewhere. */
+    /** Returns 0 for the same node, 1 for the same zone, 2 for the same region, and 3 otherwise. */
     public int distanceTo(Locality there) {
-        // Names of nodes and zones mean something within their region only, where both regions are known.
+        // If both regions are known, node and zone names are scoped to their region.
         if (differ(region, there.region)) {
             return 3;
         }

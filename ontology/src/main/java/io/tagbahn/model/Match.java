@@ -5,16 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A registered tag that answers a semantic query, and why.
+ * A registered tag that matches a semantic query.
  *
- * @param tag in canonical spelling
- * @param distance fewest axiom steps between what was asked and the tag; equivalences count 0
- * @param explanation the axioms on that path, one an entry, in N-Triples terms, from what was asked to the tag; empty
- *     where the terms are identical, and where no explanation was asked for
+ * @param tag the tag in canonical form
+ * @param distance number of axioms on the shortest path from the pattern to the tag; equivalences count as 0
+ * @param explanation the axioms on that path in N-Triples terms, from the pattern to the tag; empty if the terms are
+ *     identical or no explanation was requested
  */
 public record Match(String tag, Degree degree, int distance, List<String> explanation) {
 
-    /** Best first: by degree, then distance, then tag (in the order of code points, which is that of UTF-8 bytes). */
+    /** Orders by degree, then distance, then tag (by code point, which is also UTF-8 byte order). */
     public static final Comparator<Match> BEST_FIRST = Comparator.comparing(Match::degree)
             .thenComparingInt(Match::distance)
             .thenComparing(Match::tag, Text.CODE_POINT_ORDER);
@@ -24,7 +24,7 @@ public record Match(String tag, Degree degree, int distance, List<String> explan
 
     public Match {
         if (distance < 0) {
-            throw new IllegalArgumentException("distance " + distance + " < 0");
+            throw new IllegalArgumentException("distance must be at least 0, got " + distance);
         }
         explanation = List.copyOf(explanation);
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** Which degrees a query accepts. */
+/** Selects the degrees that a query accepts. */
 public enum MatchMode {
-    /** {@link Degree#EXACT} and {@link Degree#SPECIALISES}: what was asked for, or a kind of it. */
+    /** {@link Degree#EXACT} and {@link Degree#SPECIALISES}: the requested concept or a narrower one. */
     SPECIALISE,
-    /** {@link Degree#EXACT} and {@link Degree#GENERALISES}: what covers all that was asked for. */
+    /** {@link Degree#EXACT} and {@link Degree#GENERALISES}: the requested concept or a broader one. */
     COVER,
     /** All degrees, best first. */
     ANY;

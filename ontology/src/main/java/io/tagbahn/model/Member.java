@@ -4,10 +4,10 @@ package io.tagbahn.model;
 import java.util.OptionalDouble;
 
 /**
- * A node as the others see it.
+ * A node as the cluster's membership lists it.
  *
- * @param address where its public API is reached
- * @param ringShare its share of the ring, 0..1
+ * @param address the address of its public API
+ * @param ringShare the fraction of the ring that it owns, from 0 to 1
  */
 public record Member(
         String id,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** What the other nodes think of a member. */
+/** The state of a member, as seen by other nodes. */
 public enum MemberState {
     JOINING,
     ALIVE,

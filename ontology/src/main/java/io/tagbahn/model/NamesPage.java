@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of registered entries in the order of their UTF-8 bytes.
+ * A page of registered entries, in UTF-8 byte order.
  *
- * @param nextCursor where the next page begins; absent on the last one
- * @param degraded true where the page may be incomplete
+ * @param nextCursor the cursor of the next page; empty on the last page
+ * @param degraded whether the page may be incomplete
  */
 public record NamesPage(List<String> names, Optional<String> nextCursor, boolean degraded) {
 

@@ -4,10 +4,10 @@ package io.tagbahn.model;
 import java.util.List;
 
 /**
- * A token that was made.
+ * A newly created token.
  *
- * @param token the token itself, told this once: nobody keeps it
- * @param warnings for people
+ * @param token the secret, which is returned only once and is not stored
+ * @param warnings human-readable warnings
  */
 public record NewToken(String token, TokenInfo info, List<String> warnings) {
 
@@ -15,7 +15,7 @@ public record NewToken(String token, TokenInfo info, List<String> warnings) {
         warnings = List.copyOf(warnings);
     }
 
-    /** Without the token itself: what is written here may end in a log. */
+    /** Omits the secret, because the result may be logged. */
     @Override
     public String toString() {
         return "NewToken[info=" + info + ", warnings=" + warnings + "]";

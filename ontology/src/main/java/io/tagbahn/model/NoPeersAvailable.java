@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** No live instance for the name, or for any of the tags. */
+/** No live instance has the requested name or any of the requested tags. */
 public final class NoPeersAvailable extends RegistryException {
 
     private final String serviceName;
@@ -11,7 +11,7 @@ public final class NoPeersAvailable extends RegistryException {
         this.serviceName = serviceName;
     }
 
-    /** The name, or the first of the tags, that was asked for. */
+    /** Returns the requested name, or the first of the requested tags. */
     public String serviceName() {
         return serviceName;
     }

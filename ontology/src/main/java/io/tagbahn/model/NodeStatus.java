@@ -4,12 +4,12 @@ package io.tagbahn.model;
 import java.time.Duration;
 
 /**
- * What a node says of itself.
+ * The status that a node reports.
  *
- * @param replicas copies of each tag that the cluster keeps (k)
- * @param tags entries held by this node, service names and tags alike
- * @param instances instances held by this node
- * @param ontologyVersion identifies the set of ontologies in force
+ * @param replicas the cluster's replication factor
+ * @param tags number of entries (service names and tags) stored on this node
+ * @param instances number of instances stored on this node
+ * @param ontologyVersion identifies the set of loaded ontologies
  */
 public record NodeStatus(
         String id,

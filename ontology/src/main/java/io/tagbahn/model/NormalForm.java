@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The normal form of IRIs (RFC 3987, section 5.3). IRIs compare character by character, so one that is not in normal
- * form is probably not what other parties write.
+ * Checks whether an IRI is in normal form (RFC 3987, section 5.3). IRIs are compared character by character, so one
+ * that is not normalized probably differs from what other parties write.
  */
 final class NormalForm {
 
     private NormalForm() {}
 
-    /** What keeps an IRI from being in normal form; empty where it is. */
+    /** Lists the ways in which an IRI deviates from normal form. */
     static List<String> deviations(String iri) {
         int colon = Iri.schemeEnd(iri);
         if (isPlain(iri, colon)) {
@@ -29,7 +29,7 @@ final class NormalForm {
         }
         checkPercent(iri, found);
         if (hasDotSegment(iri, colon)) {
-            found.add("the path has a segment '.' or '..'");
+            found.add("the path has a '.' or '..' segment");
         }
         if (!isAscii(iri) && !Normalizer.isNormalized(iri, Normalizer.Form.NFC)) {
             found.add("the characters are not in normal form C");
@@ -37,10 +37,7 @@ final class NormalForm {
         return found;
     }
 
-    /**
-     * Whether a quick look tells that nothing can be wrong: nearly all IRIs end here, and every tag of
-     * every registration comes by.
-     */
+    /** Fast path that accepts nearly all IRIs. It runs for every tag of every registration. */
     private static boolean isPlain(String iri, int colon) {
 
         int authorityEnd = iri.startsWith("//", colon + 1) ? Iri.authorityEnd(iri, colon + 3) : colon;
@@ -63,7 +60,7 @@ final class NormalForm {
         boolean http = iri.regionMatches(true, 0, "http:", 0, 5);
         boolean https = iri.regionMatches(true, 0, "https:", 0, 6);
         if (host.endsWith(":") || (http && host.endsWith(":80")) || (https && host.endsWith(":443"))) {
-            found.add("the port is the default one and better left out");
+            found.add("the default port should be omitted");
         }
     }
 
@@ -77,7 +74,7 @@ final class NormalForm {
             unreserved |= isUnreserved(Text.hexDigit(high) * 16 + Text.hexDigit(low));
         }
         if (unreserved) {
-            found.add("a character is percent-encoded that need not be");
+            found.add("a character is percent-encoded unnecessarily");
         }
         if (lowerCase) {
             found.add("a percent escape has lower-case digits");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The instance, ontology or document that the call names is not known. */
+/** The requested instance, ontology or document does not exist. */
 public final class NotFound extends RegistryException {
 
     public NotFound(String message) {

@@ -4,7 +4,7 @@ package io.tagbahn.model;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The node cannot answer truthfully yet, or no longer: ask another node, or this one again later. */
+/** The node cannot currently give a correct response. Retry on another node, or on this one later. */
 public final class NotReady extends RegistryException {
 
     private final Optional<Duration> retryAfter;

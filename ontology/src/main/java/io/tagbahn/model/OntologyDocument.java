@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** A document as it was put. */
+/** An ontology document, exactly as it was uploaded. */
 public final class OntologyDocument {
 
     private final OntologyInfo info;
     private final byte[] document;
     private final String mediaType;
 
-    /** @param document not copied: nobody may change it from now on */
+    /** @param document the content, which is not copied and must not be modified afterwards */
     public OntologyDocument(OntologyInfo info, byte[] document, String mediaType) {
         this.info = info;
         this.document = document;
@@ -19,7 +19,7 @@ public final class OntologyDocument {
         return info;
     }
 
-    /** Its bytes, which nobody may change. */
+    /** Returns the content. The array is not a copy and must not be modified. */
     public byte[] document() {
         return document;
     }

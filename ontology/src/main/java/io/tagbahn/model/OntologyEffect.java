@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a document would change for the tags that are registered.
+ * The effect that a document would have on the registered tags.
  *
- * @param tagsGaining tags whose set of matching concepts grows
- * @param tagsLosing tags whose set of matching concepts shrinks; one that does both counts in both
- * @param examples a few of them, in words
+ * @param tagsGaining number of tags whose set of matching concepts grows
+ * @param tagsLosing number of tags whose set of matching concepts shrinks; a tag can count in both
+ * @param examples a few human-readable examples
  */
 public record OntologyEffect(int tagsGaining, int tagsLosing, List<String> examples) {
 
-    /** Most examples that are given. */
+    /** Maximum number of examples. */
     public static final int EXAMPLES_MAX = 10;
 
     /** No change. */
@@ -23,7 +23,7 @@ public record OntologyEffect(int tagsGaining, int tagsLosing, List<String> examp
         examples = List.copyOf(examples);
     }
 
-    /** This and what is changed for other tags. */
+    /** Adds the effect on a disjoint set of tags. */
     public OntologyEffect plus(OntologyEffect other) {
         List<String> both = new ArrayList<>(examples);
         for (String example : other.examples) {

@@ -2,12 +2,12 @@
 package io.tagbahn.model;
 
 /**
- * A document that the registry holds.
+ * Metadata of an ontology document stored in the registry.
  *
- * @param iri under which it was put
+ * @param iri the IRI under which it was uploaded
  * @param contentHash SHA-256 of the document, in hex
- * @param version grows with every put of the IRI
- * @param concepts classes and SKOS concepts that it declares
- * @param properties that it declares
+ * @param version increases with each upload under this IRI
+ * @param concepts number of classes and SKOS concepts that it declares
+ * @param properties number of properties that it declares
  */
 public record OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties) {}

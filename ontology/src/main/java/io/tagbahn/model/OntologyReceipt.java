@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of a document that was put.
+ * The result of uploading an ontology document.
  *
- * @param warnings for people: what is odd about it, and which nodes don't have it yet
- * @param effect what it would change, where that was asked
+ * @param warnings human-readable warnings: likely mistakes in the document, and nodes that have not received it yet
+ * @param effect what the document would change, if that was requested
  */
 public record OntologyReceipt(OntologyInfo info, List<String> warnings, Optional<OntologyEffect> effect) {
 

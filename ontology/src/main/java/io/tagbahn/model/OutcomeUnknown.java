@@ -2,9 +2,9 @@
 package io.tagbahn.model;
 
 /**
- * The call was sent and no answer came: it may or may not have been carried out.
+ * The call was sent but no response arrived, so it may or may not have been executed.
  *
- * <p>Only a call that is idempotent may be sent again; the registry's own are.
+ * <p>Retry only idempotent calls. All registry calls are idempotent.
  */
 public final class OutcomeUnknown extends RegistryException {
 

@@ -4,7 +4,7 @@ package io.tagbahn.model;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The call was rejected before any work was done on it; {@link #signal()} says what to do next. */
+/** The call was shed before any work was done. {@link #signal()} says what to do next. */
 public final class Overloaded extends RegistryException {
 
     private final Signal signal;
@@ -20,7 +20,7 @@ public final class Overloaded extends RegistryException {
         return signal;
     }
 
-    /** How long to wait, where the signal is {@link Signal#RETRY_AFTER}. */
+    /** Returns how long to wait, if the signal is {@link Signal#RETRY_AFTER}. */
     public Optional<Duration> retryAfter() {
         return retryAfter;
     }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** What a registration does with the tags that are there already. */
+/** How a registration treats the instance's existing tags. */
 public enum RegisterMode {
-    /** The instance and its tags are from now on as given. */
+    /** Replaces the instance and all its tags. */
     REPLACE,
-    /** The tags are added; the instance's other fields stay, its lease is renewed. */
+    /** Adds the tags and renews the lease. The instance's other fields are unchanged. */
     ADD,
-    /** The tags are taken away; the instance's other fields stay, its lease is renewed. */
+    /** Removes the tags and renews the lease. The instance's other fields are unchanged. */
     REMOVE
 }

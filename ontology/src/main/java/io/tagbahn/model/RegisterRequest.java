@@ -7,19 +7,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * An instance and the tags that it is to be found under.
+ * A request to register an instance under a list of tags.
  *
- * @param tags without the service name, which is always registered as well
- * @param lease how long the registration lives without a heartbeat; the registry may clamp it, and chooses where absent
- * @param generation orders the registrations of one instance, 1 or more; the registry chooses where absent
+ * @param tags the tags, excluding the service name, which is always registered too
+ * @param lease how long the registration lasts without a heartbeat. The registry may clamp it, and uses its default if
+ *     empty
+ * @param generation orders the registrations of one instance, at least 1; chosen by the registry if empty
  */
 public record RegisterRequest(
         Instance instance, List<Tag> tags, Optional<Duration> lease, RegisterMode mode, OptionalLong generation) {
 
-    /** @throws InvalidArgument where the generation is below 1 */
+    /** @throws InvalidArgument if the generation is less than 1 */
     public RegisterRequest {
         if (generation.isPresent() && generation.getAsLong() < 1) {
-            throw new InvalidArgument("generation", generation.getAsLong() + " is not within 1..");
+            throw new InvalidArgument("generation", "must be at least 1, got " + generation.getAsLong());
         }
         tags = List.copyOf(tags);
     }

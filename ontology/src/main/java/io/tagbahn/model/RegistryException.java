@@ -2,10 +2,11 @@
 package io.tagbahn.model;
 
 /**
- * A call that failed: one subtype for each decision that a caller can take.
+ * A failed registry call. There is one subtype for each decision that a caller can make: fix the request, try
+ * elsewhere, wait, stop, or treat the outcome as unknown.
  *
- * <p>Edges map each subtype once to the form of their protocol. Instances carry no stack trace: they are answers,
- * thrown on hot paths, and where they were made is of no use to the caller.
+ * <p>Each API maps every subtype to its protocol in one place. These exceptions have no stack trace: they are
+ * responses, they are thrown on hot paths, and their origin is of no use to the caller.
  */
 public abstract sealed class RegistryException extends RuntimeException
         permits InvalidArgument,

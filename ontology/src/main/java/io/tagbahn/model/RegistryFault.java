@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The other side broke its contract: an answer that cannot be read, or an error inside the registry. */
+/** The registry had an internal error, or sent a response that cannot be decoded. */
 public final class RegistryFault extends RegistryException {
 
     public RegistryFault(String message) {

@@ -3,18 +3,18 @@ package io.tagbahn.model;
 
 import java.util.Locale;
 
-/** A kind of call that a token allows. */
+/** A group of operations that a token permits. */
 public enum Scope {
-    /** Lookups, listings, watches, ontologies. */
+    /** Look up, list and watch; read ontologies. */
     READ,
-    /** To register, to renew leases, to deregister. */
+    /** Register, renew leases and deregister. */
     REGISTER,
-    /** To set statuses, to deregister what others registered; without limits, to make and revoke tokens. */
+    /** Override statuses and deregister others' instances. A token without limits can also create and revoke tokens. */
     OPERATE,
-    /** To put and remove ontologies. */
+    /** Upload and remove ontologies. */
     ONTOLOGY;
 
-    /** As people write it. */
+    /** Returns the name in lower case, as used on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -2,27 +2,27 @@
 package io.tagbahn.model;
 
 /**
- * A plain name under which a service is known; case matters.
+ * The case-sensitive plain name of a service.
  *
- * <p>1..255 bytes of UTF-8, no control characters, no blanks at either end, none of {@code <>"{}|\^`} and no colon in
- * front (that would be a prefixed term left unexpanded).
+ * <p>A name has 1 to 255 UTF-8 bytes, no control characters, no leading or trailing whitespace, and none of
+ * {@code <>"{}|\^`}. It must not start with a colon, which would indicate an unexpanded prefixed term.
  *
- * <p>As a tag it is what {@link Tag#parse} makes of text that is neither an IRI nor a statement.
+ * <p>{@link Tag#parse} returns a name for text that is neither an IRI nor a statement.
  */
 public record ServiceName(String value) implements Tag {
 
-    /** Longest name, in bytes of UTF-8. */
+    /** Maximum length of a name, in UTF-8 bytes. */
     public static final int BYTES_MAX = 255;
 
     private static final String FORBIDDEN = "<>\"{}|\\^`";
-    /** The same, by character: every name is looked at wherever it comes by. */
+    /** Lookup table for FORBIDDEN, because names are validated on hot paths. */
     private static final boolean[] IS_FORBIDDEN = new boolean[0x80];
 
     static {
         FORBIDDEN.chars().forEach(c -> IS_FORBIDDEN[c] = true);
     }
 
-    /** @throws InvalidServiceName where the name is not allowed */
+    /** @throws InvalidServiceName if the name is invalid */
     public ServiceName {
         try {
             Text.checked("serviceName", value, BYTES_MAX);
@@ -30,19 +30,20 @@ public record ServiceName(String value) implements Tag {
             throw new InvalidServiceName(e.reason(), value);
         }
         if (Text.hasOuterBlank(value)) {
-            throw new InvalidServiceName("begins or ends with a blank", value);
+            throw new InvalidServiceName("starts or ends with whitespace", value);
         }
         if (value.charAt(0) == ':') {
-            throw new InvalidServiceName("begins with ':' (expand prefixed terms before they are sent)", value);
+            throw new InvalidServiceName("starts with ':' (expand prefixed terms before sending them)", value);
         }
         if (value.startsWith("_:")) {
-            throw new InvalidServiceName("is a blank node, which means nothing outside its document", value);
+            throw new InvalidServiceName("is a blank node, which has no meaning outside its document", value);
         }
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if (c < IS_FORBIDDEN.length && IS_FORBIDDEN[c]) {
                 throw new InvalidServiceName(
-                        "holds '" + c + "' at offset " + i + "; none of " + FORBIDDEN + " is allowed", value);
+                        "contains '" + c + "' at offset " + i + "; the characters " + FORBIDDEN + " are not allowed",
+                        value);
             }
         }
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The registry knows a newer registration or deregistration of the instance; nothing was changed. */
+/** The registry has a newer registration or deregistration of the instance. Nothing was changed. */
 public final class StaleGeneration extends RegistryException {
 
     private final long current;
@@ -11,7 +11,7 @@ public final class StaleGeneration extends RegistryException {
         this.current = current;
     }
 
-    /** The newest generation known. */
+    /** Returns the newest generation that the registry knows. */
     public long current() {
         return current;
     }

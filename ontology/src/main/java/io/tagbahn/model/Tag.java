@@ -6,36 +6,40 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What an instance registers under and is found by: an IRI (a concept or a property), a statement, or a plain name.
+ * A key under which an instance is registered and found: an IRI (a concept or a property), a statement, or a plain
+ * name.
  *
- * <p>Tags are equal exactly where their {@linkplain #spelling() spellings} are.
+ * <p>Two tags are equal if and only if their {@linkplain #spelling() spellings} are equal.
  */
 public sealed interface Tag permits Iri, Statement, ServiceName {
 
-    /** Longest tag, in bytes of UTF-8, as it is given and in its canonical spelling. */
+    /** Maximum length of a tag in UTF-8 bytes, both as given and in canonical form. */
     int BYTES_MAX = 8192;
 
-    /** The order of spellings: that of code points, which is that of UTF-8 bytes. */
+    /** Orders spellings by code point, which is also UTF-8 byte order. */
     Comparator<String> SPELLING_ORDER = Text.CODE_POINT_ORDER;
 
-    /** The one form in which the tag is stored and returned; {@link #parse} makes an equal tag of it. */
+    /**
+     * Returns the canonical form, in which the tag is stored and returned. {@link #parse} turns it into an equal tag.
+     */
     String spelling();
 
     /**
-     * The tag that a text stands for. Text that begins with {@code <} is an IRI in brackets or a statement in N-Triples
-     * terms (a final dot and {@code a} for rdf:type are allowed); other text that is an absolute IRI is that IRI;
-     * anything else is a name.
+     * Parses a tag. Text that starts with {@code <} is an IRI in angle brackets or a statement in N-Triples terms,
+     * where a final dot and {@code a} for rdf:type are allowed. Other text is an IRI if it is a valid absolute IRI, and
+     * otherwise a name. Text that looks like a URL ({@code scheme://}) but is not a valid IRI is rejected, not treated
+     * as a name.
      *
-     * @throws InvalidArgument with field {@code tag}, where the text is none of these
+     * @throws InvalidArgument with field {@code tag} if the text is not a valid tag
      */
     static Tag parse(String text) {
         return TagText.tag(text, null);
     }
 
     /**
-     * The tags of a list, in its order.
+     * Parses a list of tags, keeping their order.
      *
-     * @throws InvalidArgument about the first text that is none, with the field {@code field[index]}
+     * @throws InvalidArgument with field {@code field[index]} for the first invalid tag
      */
     static List<Tag> parseAll(String field, List<String> texts) {
         List<Tag> tags = new ArrayList<>(texts.size());

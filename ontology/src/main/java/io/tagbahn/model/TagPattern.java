@@ -3,10 +3,10 @@ package io.tagbahn.model;
 
 import java.util.Optional;
 
-/** What a semantic query asks for: a concept, or a statement whose terms may be left open. */
+/** The pattern of a semantic query: a concept, or a statement with optional wildcards. */
 public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape {
 
-    /** All tags that advertise a concept: the IRI itself, or a statement {@code S a C}. */
+    /** Matches tags that advertise a concept: the IRI itself, or a statement {@code S a C}. */
     record Concept(Iri concept) implements TagPattern {
 
         @Override
@@ -15,13 +15,13 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape 
         }
     }
 
-    /** All statements of a shape; an absent term is {@code *} and stands for any. At least one is present. */
+    /** Matches statements. An empty term is the wildcard {@code *}. At least one term must be present. */
     record Shape(Optional<Iri> subject, Optional<Iri> predicate, Optional<Term> object) implements TagPattern {
 
-        /** @throws InvalidArgument with field {@code pattern} where all terms are open */
+        /** @throws InvalidArgument with field {@code pattern} if all terms are wildcards */
         public Shape {
             if (subject.isEmpty() && predicate.isEmpty() && object.isEmpty()) {
-                throw new InvalidArgument("pattern", "* * * asks for everything: ask serviceNames for that");
+                throw new InvalidArgument("pattern", "* * * matches everything; use serviceNames to list all tags");
             }
         }
 
@@ -35,14 +35,14 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape 
         }
     }
 
-    /** The one form of the pattern; {@link #parse} makes an equal pattern of it. */
+    /** Returns the canonical form. {@link #parse} turns it into an equal pattern. */
     String spelling();
 
     /**
-     * The pattern that a text stands for: a concept IRI, bare or in brackets, or a statement whose terms may be
-     * {@code *}. {@code * a C} is the concept C.
+     * Parses a concept IRI, with or without angle brackets, or a statement whose terms may be {@code *}. {@code * a C}
+     * is the concept C.
      *
-     * @throws InvalidArgument with field {@code pattern}
+     * @throws InvalidArgument with field {@code pattern} if the text is not a valid pattern
      */
     static TagPattern parse(String text) {
         return TagText.pattern(text);

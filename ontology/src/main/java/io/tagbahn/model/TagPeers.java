@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The live instances under each of the tags that were asked for, spelt as they were asked for.
+ * The result of a lookup by tags.
  *
- * @param instances a tag that no live instance carries is absent
- * @param degraded true where the answer may be incomplete or stale
- * @param freshness how old the answer is
+ * @param instances the live instances by tag, spelled as in the request; tags without live instances are omitted
+ * @param degraded whether the result may be incomplete or stale
+ * @param freshness the age of the result
  */
 public record TagPeers(Map<String, List<Instance>> instances, boolean degraded, Freshness freshness) {
 
@@ -17,7 +17,7 @@ public record TagPeers(Map<String, List<Instance>> instances, boolean degraded, 
         instances = Map.copyOf(instances);
     }
 
-    /** An answer to this very call. */
+    /** Creates a result that was fetched for this call. */
     public TagPeers(Map<String, List<Instance>> instances, boolean degraded) {
         this(instances, degraded, Freshness.NOW);
     }

@@ -4,12 +4,14 @@ package io.tagbahn.model;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the text of a tag or of a pattern stands for. */
+/** Parses tags and patterns. */
 final class TagText {
 
     private TagText() {}
 
-    /** @param before stands in front of it in a list: most share their subject with that, and many their predicate */
+    /**
+     * @param before the previous statement in a list, whose subject and predicate are often repeated and can be reused
+     */
     static Tag tag(String text, @Nullable Statement before) {
         checkSize("tag", text);
         if (text.charAt(0) != '<') {
@@ -36,7 +38,7 @@ final class TagText {
             String problem = Iri.problem(text);
             if (problem != null) {
                 throw new InvalidArgument(
-                        "pattern", problem + " (a concept is an absolute IRI, a statement three terms or *)");
+                        "pattern", problem + " (a pattern is an absolute IRI, or three terms, each of which may be *)");
             }
             return new TagPattern.Concept(new Iri(text));
         }
@@ -44,7 +46,7 @@ final class TagText {
         Optional<Iri> subject = reader.subject(null);
         if (reader.atEnd()) {
             return new TagPattern.Concept(subject.orElseThrow(
-                    () -> new InvalidArgument("pattern", "* asks for everything: ask serviceNames for that")));
+                    () -> new InvalidArgument("pattern", "* matches everything; use serviceNames to list all tags")));
         }
         Optional<Iri> predicate = reader.predicate(null);
         Optional<Term> object = reader.object();
@@ -65,7 +67,7 @@ final class TagText {
         int colon = Iri.schemeEnd(text);
         if (colon > 0) {
             try {
-                // The usual case, and scanned only once.
+                // The common case, which scans the text only once.
                 return new Iri(text);
             } catch (InvalidArgument e) {
                 boolean meantAsIri =
@@ -78,18 +80,18 @@ final class TagText {
         try {
             return new ServiceName(text);
         } catch (InvalidServiceName e) {
-            throw new InvalidArgument("tag", "is no IRI and no name: " + e.getMessage());
+            throw new InvalidArgument("tag", "is neither an IRI nor a name: " + e.getMessage());
         }
     }
 
     private static void checkSize(String field, String text) {
         if (text.isEmpty()) {
-            throw new InvalidArgument(field, "empty; 1.." + Tag.BYTES_MAX + " bytes of UTF-8 are allowed");
+            throw new InvalidArgument(field, "must not be empty (1 to " + Tag.BYTES_MAX + " bytes of UTF-8)");
         }
-        // A char takes at most three bytes (a pair takes four): short text need not be counted.
+        // A char takes at most three bytes (a surrogate pair takes four), so short text need not be measured.
         if (text.length() > Tag.BYTES_MAX
                 || (text.length() > Tag.BYTES_MAX / 3 && Text.utf8Bytes(text) > Tag.BYTES_MAX)) {
-            throw new InvalidArgument(field, "longer than " + Tag.BYTES_MAX + " bytes of UTF-8");
+            throw new InvalidArgument(field, "must not be longer than " + Tag.BYTES_MAX + " bytes of UTF-8");
         }
     }
 }

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something suspicious about a tag that was registered all the same. */
+/** A likely mistake in a tag that was registered anyway. */
 public record TagWarning(String tag, String message) {
 
-    /** What is suspicious about a tag by itself: IRIs that are legal but not in normal form (RFC 3987, 5.3). */
+    /** Returns a warning for each IRI in the tag that is valid but not in normal form (RFC 3987, section 5.3). */
     public static List<TagWarning> allOf(Tag tag) {
         return allOf(tag, null);
     }
 
-    /** The same behind a tag about which there was none: what the two have in common is not looked at again. */
+    /** Like {@link #allOf(Tag)}, but skips terms shared with {@code harmless}, an earlier tag that had no warnings. */
     public static List<TagWarning> allOf(Tag tag, @Nullable Tag harmless) {
         List<TagWarning> warnings = new ArrayList<>();
         if (tag instanceof Iri iri) {
@@ -37,7 +37,7 @@ public record TagWarning(String tag, String message) {
         for (String deviation : NormalForm.deviations(iri.value())) {
             warnings.add(new TagWarning(
                     tag.spelling(),
-                    iri + " is not in normal form: " + deviation + "; IRIs compare character by character"));
+                    iri + " is not in normal form: " + deviation + "; IRIs are compared character by character"));
         }
     }
 }

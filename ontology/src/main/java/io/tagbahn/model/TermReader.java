@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over a line of N-Triples terms (RDF 1.1 N-Triples), where {@code a} may stand for rdf:type and, in patterns,
- * {@code *} for any term. Every complaint names the offset of what it is about.
+ * Reads a line of RDF 1.1 N-Triples terms, with {@code a} for rdf:type and, in patterns, {@code *} as a wildcard. Every
+ * error gives its offset. Escaped surrogates are rejected even in pairs, as in RDF 1.2, so that each character has one
+ * spelling.
  */
 final class TermReader {
 
@@ -16,8 +17,8 @@ final class TermReader {
     private int at;
 
     /**
-     * @param field what complaints are about
-     * @param open whether {@code *} is a term
+     * @param field the field that errors name
+     * @param open whether the wildcard {@code *} is allowed
      */
     TermReader(String field, String text, boolean open) {
         this.field = field;
@@ -25,12 +26,12 @@ final class TermReader {
         this.open = open;
     }
 
-    /** The next term, absent for {@code *}; where it is the likely one, it isn't checked again. */
+    /** Reads the subject; empty for {@code *}. If it equals {@code likely}, it is not validated again. */
     Optional<Iri> subject(@Nullable Iri likely) {
         return isOpen() ? Optional.empty() : Optional.of(iri("the subject", likely));
     }
 
-    /** The next term, absent for {@code *}; where it is the likely one, it isn't checked again. */
+    /** Reads the predicate; empty for {@code *}. If it equals {@code likely}, it is not validated again. */
     Optional<Iri> predicate(@Nullable Iri likely) {
         if (isOpen()) {
             return Optional.empty();
@@ -43,7 +44,7 @@ final class TermReader {
         return Optional.of(iri("the predicate", likely));
     }
 
-    /** The next term, absent for {@code *}. */
+    /** Reads the object; empty for {@code *}. */
     Optional<Term> object() {
         if (isOpen()) {
             return Optional.empty();
@@ -55,14 +56,14 @@ final class TermReader {
         return at == text.length();
     }
 
-    /** Takes the dot that may end a statement, and nothing else. */
+    /** Consumes an optional final dot and requires the end of the text. */
     void end() {
         if (peek() == '.') {
             at++;
             skipBlanks();
         }
         if (!atEnd()) {
-            throw complaint("goes on after its three terms", at);
+            throw complaint("has extra text after the third term", at);
         }
     }
 
@@ -78,17 +79,17 @@ final class TermReader {
     private Iri iri(String role, @Nullable Iri likely) {
         int start = at;
         if (atEnd()) {
-            throw new InvalidArgument(field, "ends where " + role + " should be, at offset " + at);
+            throw new InvalidArgument(field, "is missing " + role + " at offset " + at);
         }
         if (text.startsWith("_:", at)) {
-            throw complaint("holds a blank node, which means nothing outside its document,", at);
+            throw complaint("contains a blank node, which has no meaning outside its document,", at);
         }
         if (peek() != '<') {
-            throw complaint("holds something else where " + role + " should be (an IRI in <>):", at);
+            throw complaint("expected " + role + " (an IRI in <>)", at);
         }
         int close = text.indexOf('>', at);
         if (close < 0) {
-            throw complaint("holds '<' without '>'", at);
+            throw complaint("contains '<' without '>'", at);
         }
         String value = text.substring(at + 1, close);
         if (value.indexOf('\\') >= 0) {
@@ -126,7 +127,7 @@ final class TermReader {
         at++;
         while (true) {
             if (atEnd()) {
-                throw complaint("holds a literal that does not end", start);
+                throw complaint("contains an unterminated literal", start);
             }
             char c = text.charAt(at);
             if (c == '"') {
@@ -136,10 +137,10 @@ final class TermReader {
             if (c == '\\') {
                 at = escape(at, lexical);
             } else if (Character.isISOControl(c)) {
-                throw complaint("holds the control character " + Text.codePoint(c) + " (write it as an escape)", at);
+                throw complaint("contains the control character " + Text.codePoint(c) + " (write it as an escape)", at);
             } else if (Character.isSurrogate(c)) {
                 if (!Text.isPairAt(text, at)) {
-                    throw complaint("holds a lone surrogate, which is no Unicode character,", at);
+                    throw complaint("contains a lone surrogate, which is not valid Unicode,", at);
                 }
                 lexical.append(c).append(text.charAt(at + 1));
                 at += 2;
@@ -198,7 +199,7 @@ final class TermReader {
         char kind = offset + 1 < text.length() ? text.charAt(offset + 1) : '\0';
         int digits = kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
         if (digits == 0) {
-            throw complaint("holds a backslash that begins no escape", offset);
+            throw complaint("contains an invalid escape", offset);
         }
         int end = offset + 2 + digits;
         long value = end > text.length() ? -1 : 0;
@@ -207,14 +208,14 @@ final class TermReader {
             value = digit < 0 ? -1 : value * 16 + digit;
         }
         if (value < 0) {
-            throw complaint("holds \\" + kind + " without " + digits + " hexadecimal digits", offset);
+            throw complaint("contains \\" + kind + " without " + digits + " hexadecimal digits", offset);
         }
         if (value > Character.MAX_CODE_POINT) {
-            throw complaint("holds an escape above U+10FFFF, where Unicode ends,", offset);
+            throw complaint("contains an escape above U+10FFFF, the last Unicode code point,", offset);
         }
         if (value >= Character.MIN_SURROGATE && value <= Character.MAX_SURROGATE) {
             throw complaint(
-                    "holds an escape of a surrogate, which is no Unicode character (write \\U and 8 digits),", offset);
+                    "contains an escaped surrogate, which is not valid Unicode (write \\U and 8 digits),", offset);
         }
         out.appendCodePoint((int) value);
         return end;

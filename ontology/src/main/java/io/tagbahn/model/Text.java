@@ -3,15 +3,18 @@ package io.tagbahn.model;
 
 import java.util.Comparator;
 
-/** Checks on text that comes from outside, shared by the values of this package. */
+/** Validation of untrusted text, shared by the types of this package. */
 final class Text {
 
-    /** The order of code points, which is that of UTF-8 bytes; String's own puts planes 1 and up before U+E000. */
+    /**
+     * Orders by code point, which is also UTF-8 byte order. String's natural order puts supplementary characters before
+     * U+E000.
+     */
     static final Comparator<String> CODE_POINT_ORDER = Text::compareCodePoints;
 
     private Text() {}
 
-    /** Length of the text in bytes of UTF-8; -1 where it holds a lone surrogate and so has no UTF-8 form. */
+    /** Returns the length in UTF-8 bytes, or -1 if the text contains a lone surrogate and cannot be encoded. */
     static int utf8Bytes(String text) {
         int bytes = 0;
         int length = text.length();
@@ -33,26 +36,29 @@ final class Text {
         return bytes;
     }
 
-    /** Refuses text that is empty, too long in UTF-8, not Unicode, or holds a control or line-separating character. */
+    /**
+     * Rejects text that is empty, too long in UTF-8, invalid Unicode, or contains a control character or line
+     * separator.
+     */
     static String checked(String field, String text, int bytesMax) {
         if (text.isEmpty()) {
-            throw new InvalidArgument(field, "empty; 1.." + bytesMax + " bytes of UTF-8 are allowed");
+            throw new InvalidArgument(field, "must not be empty (1 to " + bytesMax + " bytes of UTF-8)");
         }
         if (text.length() <= bytesMax && isPrintableAscii(text)) {
             return text;
         }
-        // A char is at least one byte: refuse the huge before looking at each of its characters.
+        // A char takes at least one byte, so very long text is rejected without scanning it.
         int bytes = text.length() > bytesMax ? text.length() : utf8Bytes(text);
         if (bytes > bytesMax) {
-            throw new InvalidArgument(field, "longer than " + bytesMax + " bytes of UTF-8");
+            throw new InvalidArgument(field, "must not be longer than " + bytesMax + " bytes of UTF-8");
         }
         if (bytes < 0) {
-            throw new InvalidArgument(field, "holds a lone surrogate, which is no Unicode character");
+            throw new InvalidArgument(field, "contains a lone surrogate, which is not valid Unicode");
         }
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (isControl(c)) {
-                throw new InvalidArgument(field, "holds the control character " + codePoint(c) + " at offset " + i);
+                throw new InvalidArgument(field, "contains the control character " + codePoint(c) + " at offset " + i);
             }
         }
         return text;
@@ -72,20 +78,21 @@ final class Text {
         return c < 0x20 || (c >= 0x7F && c <= 0x9F) || c == '\u2028' || c == '\u2029';
     }
 
-    /** Whether the two characters at an offset are a surrogate pair in order. */
+    /** Returns whether a valid surrogate pair starts at the offset. */
     static boolean isPairAt(String text, int at) {
         return at + 1 < text.length()
                 && Character.isHighSurrogate(text.charAt(at))
                 && Character.isLowSurrogate(text.charAt(at + 1));
     }
 
-    /** The value of an ASCII hexadecimal digit; -1 for any other character. */
+    /** Returns the value of an ASCII hexadecimal digit, or -1 for any other character. */
     static int hexDigit(char c) {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }
 
     private static int compareCodePoints(String a, String b) {
-        // String's own comparison is many times as fast, and errs only by putting a text with a pair first.
+        // String.compareTo is much faster, and can be wrong only if the text that it puts first contains a surrogate
+        // pair.
         int order = a.compareTo(b);
         if (order == 0 || isWithoutPairs(order < 0 ? a : b)) {
             return order;
@@ -103,7 +110,7 @@ final class Text {
         return Integer.compare(a.length(), b.length());
     }
 
-    /** Costs nothing for text of ISO 8859-1, which is nearly all of it. */
+    /** Takes constant time for Latin-1 text, which is the common case. */
     private static boolean isWithoutPairs(String text) {
         return text.codePointCount(0, text.length()) == text.length();
     }

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is known of a token: all but its secret.
+ * The metadata of a token, without its secret.
  *
- * @param id what it is known by; no secret
- * @param createdBy id of the token with which it was made
- * @param note for people: what it is for
+ * @param id the public identifier; not a secret
+ * @param createdBy id of the token that created this one
+ * @param note a human-readable description
  */
 public record TokenInfo(
         String id,
@@ -26,12 +26,12 @@ public record TokenInfo(
 
     public TokenInfo {
         if (scopes.isEmpty()) {
-            throw new IllegalArgumentException("token " + id + " without scopes");
+            throw new IllegalArgumentException("token " + id + " must have at least one scope");
         }
         scopes = Collections.unmodifiableSet(EnumSet.copyOf(scopes));
     }
 
-    /** The same, revoked. */
+    /** Returns a copy that is revoked at the given time. */
     public TokenInfo revokedAt(Instant when) {
         return new TokenInfo(id, scopes, limits, created, createdBy, expires, Optional.of(when), note);
     }

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The caller's token does not allow the call. Nothing was done. */
+/** The caller is not authorized. The call was not executed. */
 public final class Unauthorized extends RegistryException {
 
-    /** What the caller has to do about it. */
+    /** Why the call was denied. */
     public enum Reason {
-        /** There was no token, and one is needed: HTTP's 401. */
+        /** A token is required, but none was sent (HTTP 401). */
         NO_TOKEN,
-        /** The token is none that holds: unknown, ended or revoked. HTTP's 401 as well. */
+        /** The token is unknown, expired or revoked (HTTP 401). */
         BAD_TOKEN,
-        /** The token holds, and doesn't allow this call: HTTP's 403. */
+        /** The token is valid but does not permit this call (HTTP 403). */
         NOT_ALLOWED
     }
 
     private final Reason reason;
 
-    /** A call that is not allowed, whatever the token. */
+    /** Creates an exception with the reason {@link Reason#NOT_ALLOWED}. */
     public Unauthorized(String message) {
         this(Reason.NOT_ALLOWED, message);
     }

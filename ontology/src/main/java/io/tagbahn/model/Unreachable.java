@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The call certainly never reached a node: it may be sent again, whatever it does. */
+/** The call never reached a node, so it is safe to retry even if it is not idempotent. */
 public final class Unreachable extends RegistryException {
 
     public Unreachable(String message) {

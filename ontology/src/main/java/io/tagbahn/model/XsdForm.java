@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The canonical lexical forms of XML Schema Part 2, second edition (XSD 1.0), for the datatypes whose values have more
- * than one spelling.
+ * Computes the canonical lexical forms of XSD 1.0 (XML Schema Part 2, second edition) for datatypes whose values have
+ * several spellings.
  */
 final class XsdForm {
 
@@ -28,7 +28,9 @@ final class XsdForm {
     private static final Pattern DATE_TIME = Pattern.compile("(-?(?:[1-9][0-9]{4,}|[0-9]{4}))-([0-9]{2})-([0-9]{2})"
             + "T([0-9]{2}):([0-9]{2}):([0-9]{2})(?:\\.([0-9]+))?(Z|[+-][0-9]{2}:[0-9]{2})?");
 
-    /** No integer type with bounds needs more digits; longer ones are out of range, or have no range. */
+    /**
+     * The most digits that a bounded integer type needs. Longer numbers are out of range unless the type is unbounded.
+     */
     private static final int BOUNDED_DIGITS_MAX = 20;
 
     private static final BigInteger DAYS_REPEAT_YEARS = BigInteger.valueOf(400);
@@ -61,7 +63,7 @@ final class XsdForm {
 
     private XsdForm() {}
 
-    /** The canonical form; the text itself where it is ill-formed or its datatype has no form of its own. */
+    /** Returns the canonical form, or the text itself if it is ill-formed or its datatype has no canonical form. */
     static String canonical(String lexical, String datatype) {
         if (!datatype.startsWith(XSD)) {
             return lexical;
@@ -108,7 +110,7 @@ final class XsdForm {
         }
         String digits = withoutLeadingZeros(m.group(2));
         String sign = m.group(1).equals("-") && !digits.equals("0") ? "-" : "";
-        // A number of thousands of digits need not be computed to be compared with bounds of at most 20.
+        // Avoids parsing thousands of digits only to compare them with bounds of at most 20.
         String compared = digits.length() > BOUNDED_DIGITS_MAX ? "1" + "0".repeat(BOUNDED_DIGITS_MAX) : digits;
         return range.holds(new BigInteger(sign + compared)) ? sign + digits : lexical;
     }
@@ -124,7 +126,7 @@ final class XsdForm {
         if (value == 0) {
             return "0.0E0";
         }
-        // Double.toString gives other digits from Java 19 on; canonical forms must not depend on the JVM.
+        // Double.toString prints different digits since Java 19, and canonical forms must not depend on the JVM.
         BigDecimal exact = new BigDecimal(value);
         for (int precision = 1; precision < 17; precision++) {
             BigDecimal rounded = exact.round(new MathContext(precision, RoundingMode.HALF_EVEN));
@@ -190,7 +192,7 @@ final class XsdForm {
             return lexical;
         }
         BigInteger year = written.signum() < 0 ? written.add(BigInteger.ONE) : written;
-        // The calendar repeats every 400 years, so that years of any length can be reckoned in a near one.
+        // The calendar repeats every 400 years, so any year can be mapped to one that java.time supports.
         int near = 2000 + year.mod(DAYS_REPEAT_YEARS).intValue();
         if (day < 1 || day > YearMonth.of(near, month).lengthOfMonth()) {
             return lexical;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The words of Tagbahn as values: what a value of these types says is valid, wherever it came from.
+ * Tagbahn's value types. Each validates itself on construction, so a value that exists is valid.
  *
- * <p>Nothing here depends on a library, does I/O or reads a clock.
+ * <p>This package does no I/O, reads no clock and depends on no library. It parses tags itself because parsing is on
+ * the path of every call and runs in services that embed the client, which should not have to load Jena.
  */
 @NullMarked
 package io.tagbahn.model;
