@@ -7,19 +7,21 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.LongSupplier;
 
 /**
- * Since when the bytes of one connection may have waited to be read, which the kernel doesn't say.
+ * Estimates how long a connection's bytes have waited in the kernel, which the kernel does not report.
  *
- * <p>A read that fills its buffer may have left bytes behind, and their wait goes on. It stands first in the pipeline:
- * behind TLS no buffer tells that any more. Belongs to the loop of the connection.
+ * <p>A read that fills its buffer may have left bytes behind, and those keep waiting. Their wait ends when a poll finds
+ * nothing, or after {@link #MARK_BYTES} to twice that many bytes were read. This handler must be first in the pipeline,
+ * because after TLS a buffer no longer shows whether the read was full. Confined to the connection's event loop.
  */
 public final class Backlog extends ChannelInboundHandlerAdapter {
     /**
-     * Half of what Linux lets a sender queue. Bytes count as sent after those that are one to two times as far ahead were
-     * read: otherwise a caller that merely keeps its connection full would seem to wait ever longer.
+     * Half of the send buffer that Linux allows. A byte is assumed to have been sent after the bytes that are one to
+     * two times this far ahead of it were read. Otherwise a caller that merely keeps its connection full would appear
+     * to wait ever longer.
      */
     static final int MARK_BYTES = 2 << 20;
 
-    /** A loop that sleeps for more than this part of its time has some to spare. */
+    /** A loop that sleeps for more than 1/SPARE_PART of its time has spare capacity. */
     private static final int SPARE_PART = 10;
 
     private final LoopTimes loop;
@@ -28,7 +30,7 @@ public final class Backlog extends ChannelInboundHandlerAdapter {
     private long sinceNanos;
     private boolean moreUnread;
 
-    /** Of the loop, in which the connection was last read or resumed. */
+    /** The loop round in which the connection was last read or resumed. */
     private long round;
 
     private long markNanos;
@@ -48,7 +50,7 @@ public final class Backlog extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
     }
 
-    /** @param filled whether they are as many as could be read at once */
+    /** @param filled whether the read filled its buffer */
     void received(int bytes, boolean filled) {
         long nowNanos = nanoTicker.getAsLong();
         if (!moreUnread || wasFoundEmpty(nowNanos)) {
@@ -63,7 +65,10 @@ public final class Backlog extends ChannelInboundHandlerAdapter {
         round = loop.round();
     }
 
-    /** A call may be just as long as the buffer. Had more been there, the very next poll would have found it at once. */
+    /**
+     * A call may be exactly as long as the buffer. If more bytes had been waiting, the next poll would have found them
+     * at once.
+     */
     private boolean wasFoundEmpty(long nowNanos) {
         return loop.round() - round > 1 || (loop.round() != round && loop.hasSlept(nowNanos));
     }
@@ -74,8 +79,9 @@ public final class Backlog extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Where the loop had time to spare during a pause, bytes were left for their sender's own reasons. Otherwise their
-     * wait goes on: long answers pause a connection with every read, and would hide any overload.
+     * Records that reading was paused or resumed. If the loop had spare capacity during the pause, the peer was slow,
+     * and the wait restarts. Otherwise it continues, because long responses pause a connection on every read and would
+     * hide an overload.
      */
     public void readingChanged(boolean reads) {
         long nowNanos = nanoTicker.getAsLong();
@@ -90,7 +96,7 @@ public final class Backlog extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Since when what was read last may have waited. */
+    /** Returns the earliest time at which the bytes last read may have arrived. */
     public long sinceNanos() {
         return sinceNanos;
     }

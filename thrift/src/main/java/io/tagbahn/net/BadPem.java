@@ -3,7 +3,7 @@ package io.tagbahn.net;
 
 import java.nio.file.Path;
 
-/** A file of certificates or keys is not there, not readable, or not what it should be; the message says what. */
+/** A certificate or key file is missing, unreadable or invalid. */
 public final class BadPem extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -25,17 +25,17 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The event-loop threads, and the clock, that servers and clients share. */
+/** The event-loop threads and the clock that servers and clients share. */
 public final class EventLoops implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(5);
     private static final int THREADS_MAX = 1024;
 
-    /** Host names looked up at a time: one that hangs does not hold up another. */
+    /** Concurrent host name lookups, so that one slow lookup does not block others. */
     private static final int LOOKUP_THREADS_MAX = 4;
 
-    /** Lookups that wait for their turn; more fail, and are tried again with the next connection. */
+    /** Maximum queued lookups. More fail, and are retried with the next connection attempt. */
     private static final int LOOKUPS_WAITING_MAX = 1_000;
 
     private static final int LOOKUP_IDLE_SECONDS = 10;
@@ -68,9 +68,9 @@ public final class EventLoops implements AutoCloseable {
     /**
      * Starts the loops.
      *
-     * @param name what the (daemon) threads are called, with a number behind it
-     * @param threads 1..1024
-     * @param nanoTicker monotonic nanoseconds, {@code System::nanoTime}
+     * @param name prefix of the daemon threads' names
+     * @param threads number of loops, 1 to 1024
+     * @param nanoTicker a monotonic clock such as {@code System::nanoTime}
      */
     public static EventLoops start(String name, int threads, LongSupplier nanoTicker) {
         if (threads < 1 || threads > THREADS_MAX) {
@@ -79,12 +79,12 @@ public final class EventLoops implements AutoCloseable {
         return new EventLoops(name, threads, nanoTicker);
     }
 
-    /** The loops themselves, for servers of other protocols. */
+    /** Returns the underlying Netty group. */
     public EventLoopGroup group() {
         return group;
     }
 
-    /** What a loop of these does with its time. */
+    /** Returns the timing data of one of these loops. */
     public LoopTimes times(EventLoop loop) {
         return Objects.requireNonNull(times.get(loop));
     }
@@ -93,12 +93,12 @@ public final class EventLoops implements AutoCloseable {
         return hostLookup;
     }
 
-    /** Monotonic nanoseconds. */
+    /** Returns the monotonic clock, in nanoseconds. */
     public LongSupplier nanoTicker() {
         return nanoTicker;
     }
 
-    /** Stops the threads, whatever still runs on them. Close servers and clients before. */
+    /** Stops the threads, regardless of running work. Close servers and clients first. */
     @Override
     public void close() {
         hostLookup.close();
@@ -106,14 +106,17 @@ public final class EventLoops implements AutoCloseable {
         var ended = group.shutdownGracefully(0, CLOSE_BOUND.toMillis() / 2, TimeUnit.MILLISECONDS);
         try {
             if (!ended.await(CLOSE_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("event loops did not end within {}", CLOSE_BOUND);
+                log.warn("event loops did not stop within {}", CLOSE_BOUND);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Loops that poll between their tasks. Netty's own leave sockets unread for a second while tasks keep coming. */
+    /**
+     * Loops that poll after at most 1 ms of tasks. Netty's default leaves sockets unread for up to a second while tasks
+     * keep arriving.
+     */
     private static final class Group extends MultiThreadIoEventLoopGroup {
         private static final long TASKS_MILLIS_MAX = 1;
 

@@ -14,12 +14,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Looks up host names on threads of its own: the system's resolver blocks, for many seconds where a name server doesn't
- * answer, and would hold up every call of the event loop meanwhile.
+ * Resolves host names on separate threads. The system resolver can block for many seconds, which would stall every call
+ * on the event loop.
  */
 public final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
 
-    /** What the system knows of a name. */
+    /** A blocking resolver. */
     @FunctionalInterface
     interface Names {
         InetAddress[] addresses(String host) throws UnknownHostException;

@@ -4,15 +4,15 @@ package io.tagbahn.net;
 import java.util.function.LongSupplier;
 
 /**
- * What one event loop does with its time: how long it has slept, and since when bytes may lie unread in the kernel.
+ * Tracks how long an event loop sleeps, and since when bytes may have waited unread in the kernel.
  *
- * <p>A loop polls, serves every connection that had bytes, does its tasks, and polls again. Bytes that are found in
- * such a round came after the poll before it, or after the connection was last read to its end: that is all that can be
- * known of how long they have waited, as the kernel doesn't say. Belongs to the thread of the loop.
+ * <p>In each round a loop polls, serves the readable connections and runs its tasks. Bytes found in a round arrived
+ * after the previous poll, or after the connection was last drained. The kernel reports nothing more precise. Confined
+ * to the loop's thread.
  */
 public final class LoopTimes {
 
-    /** A poll that takes less may have found something at once; one that takes longer has waited for it. */
+    /** A shorter poll may have returned immediately; a longer one has slept. */
     private static final long POLL_NANOS_MAX = 1_000_000;
 
     private final LongSupplier nanoTicker;
@@ -23,10 +23,10 @@ public final class LoopTimes {
     private long polledBeforeNanos;
     private long wokenNanos;
     private boolean working;
-    /** Between the beginning and the end of a round, as opposed to the tasks behind it. */
+    /** True during the I/O phase of a round, false during the tasks that follow it. */
     private boolean polling;
 
-    /** Of a loop that begins now. */
+    /** Starts tracking a loop now. */
     public LoopTimes(LongSupplier nanoTicker) {
         this.nanoTicker = nanoTicker;
         roundNanos = nanoTicker.getAsLong();
@@ -35,17 +35,17 @@ public final class LoopTimes {
         wokenNanos = roundNanos;
     }
 
-    /** How long the loop has slept since it began, in all. */
+    /** Returns the loop's total sleep time. */
     public long idleNanos() {
         return idleNanos;
     }
 
-    /** The same with the sleep of the present round. */
+    /** Returns the total sleep time, including the current round. */
     long idleNanosUntil(long nowNanos) {
         return polling ? idleNanos + woken(nowNanos) - roundNanos : idleNanos;
     }
 
-    /** How many rounds have begun. */
+    /** Returns the number of rounds started. */
     public long round() {
         return round;
     }
@@ -59,14 +59,14 @@ public final class LoopTimes {
     }
 
     /**
-     * Whether this round's poll may wait. After long work it only looks: a poll that was held up by the machine could not be
-     * told from one that slept, and the wait of all that came during the work would be forgotten.
+     * Returns whether this round's poll may block. After a millisecond or more of work it must not: a poll delayed by
+     * the OS would look like sleep, and the wait of the bytes that arrived during the work would be lost.
      */
     boolean maySleep() {
         return roundNanos - polledBeforeNanos <= POLL_NANOS_MAX;
     }
 
-    /** @param activeNanos of this round, for which bytes were read and calls served */
+    /** @param activeNanos time spent reading and serving calls in this round */
     void roundEnded(long activeNanos) {
         long nowNanos = nanoTicker.getAsLong();
         long sleptNanos = Math.max(0, nowNanos - roundNanos - activeNanos);
@@ -75,12 +75,12 @@ public final class LoopTimes {
         polling = false;
     }
 
-    /** Since when bytes that are found now may have waited, on a connection that had none the last time. */
+    /** Returns the earliest arrival time of bytes found now on a connection that was previously drained. */
     public long unreadSince(long nowNanos) {
         return hasSlept(nowNanos) ? wokenNanos : polledBeforeNanos;
     }
 
-    /** Whether the poll of this round had to wait. */
+    /** Returns whether this round's poll blocked. */
     boolean hasSlept(long nowNanos) {
         return woken(nowNanos) - roundNanos > POLL_NANOS_MAX && maySleep();
     }

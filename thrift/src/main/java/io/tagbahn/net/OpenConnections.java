@@ -18,35 +18,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of a listening socket and what a server keeps for each: so many at most, looked at now and then, drained and
- * closed within a bound at the end.
+ * Tracks the connections of a listening socket. Limits their number, checks their timeouts periodically, and drains
+ * them on close.
  *
- * @param <C> what is kept for a connection
+ * @param <C> the server's state for one connection
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class OpenConnections<C> {
 
-    /** What a server does with its connections; on their loops. */
+    /** The server's callbacks, which run on event loops. */
     public interface Server<C> {
 
-        /** Lets it finish what is under way, and close. */
+        /** Finishes the connection's work in flight, then closes it. */
         void drain(C connection);
 
-        /** Closes it where it takes too long. */
+        /** Closes the connection if one of its timeouts has expired. */
         void checkTime(C connection, long nowNanos);
 
-        /** One has come. */
+        /** Called when a connection is accepted. */
         void accepted();
 
-        /** One has come that is more than may be open, and is closed. */
+        /** Called before a connection over the limit is closed. */
         void refused(Channel channel);
 
-        /** None could be accepted, as without file descriptors. */
+        /** Called when accepting fails, for example for lack of file descriptors. */
         void failed(Throwable cause);
     }
 
-    /** How long closing takes beyond the time for calls in flight. */
+    /** Time allowed for closing, in addition to the drain time. */
     public static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
 
     private static final long ACCEPT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -61,7 +61,7 @@ public final class OpenConnections<C> {
     private final LongSupplier ticker;
     private final Server<C> server;
 
-    /** @param count of those that are open, for others to read */
+    /** @param count receives the number of open connections, for metrics */
     public OpenConnections(AtomicInteger count, int openMax, LongSupplier ticker, Server<C> server) {
         this.count = count;
         this.openMax = openMax;
@@ -69,25 +69,25 @@ public final class OpenConnections<C> {
         this.server = server;
     }
 
-    /** The handler of the listening socket. */
+    /** Returns the handler for the listening socket. */
     public ChannelHandler gate() {
         return new AcceptGate();
     }
 
-    /** Keeps a connection until it closes. */
+    /** Tracks a connection until it closes. */
     public void add(Channel channel, C connection) {
         open.put(channel, connection);
         channel.closeFuture().addListener(ended -> open.remove(channel));
     }
 
-    /** To be called once a connection is set up: one that comes while the server closes is closed. */
+    /** Must be called once a connection is set up. Closes it if the server is closing. */
     public void ready(Channel channel) {
         if (closing.get()) {
             channel.close();
         }
     }
 
-    /** Looks at all connections from now on, so often. */
+    /** Checks the timeouts of all connections at the given interval. */
     public ScheduledFuture<?> lookEvery(long nanos, Channel acceptor) {
         return acceptor.eventLoop().scheduleWithFixedDelay(this::checkTimes, nanos, nanos, TimeUnit.NANOSECONDS);
     }
@@ -100,8 +100,8 @@ public final class OpenConnections<C> {
     }
 
     /**
-     * Stops accepting, lets calls in flight finish within the bound, closes; where another thread does so, waits for it. Not
-     * to be called on a loop.
+     * Stops accepting, waits up to {@code drain} for calls in flight, then closes all connections. If another thread is
+     * already closing, waits for it. Must not be called on an event loop.
      */
     public void close(Channel acceptor, Duration drain) {
         if (!closing.compareAndSet(false, true)) {
@@ -158,7 +158,7 @@ public final class OpenConnections<C> {
             context.fireChannelRead(message);
         }
 
-        /** Waits before the next attempt. */
+        /** Pauses accepting for a second, so that a lack of file descriptors does not cause a busy loop. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             server.failed(cause);

@@ -28,7 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Certificates and keys in files, in the form that has lines of dashes around them; and what TLS makes of them. */
+/** Loads PEM certificates and PKCS #8 private keys for TLS. */
 public final class Pem {
 
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -38,7 +38,11 @@ public final class Pem {
 
     private Pem() {}
 
-    /** @param remedy what to do where there is no such file; for people */
+    /**
+     * Reads a file of at most 1 MiB.
+     *
+     * @param remedy advice for the error message if the file does not exist
+     */
     public static byte[] bytes(Path file, String remedy) throws BadPem {
         try {
             if (Files.size(file) > FILE_BYTES_MAX) {
@@ -52,7 +56,7 @@ public final class Pem {
         }
     }
 
-    /** All certificates in a file, at least one. */
+    /** Reads all certificates in a file, which must contain at least one. */
     public static List<X509Certificate> certificates(Path file, String remedy) throws BadPem {
         try {
             Collection<? extends Certificate> found = CertificateFactory.getInstance("X.509")
@@ -62,24 +66,24 @@ public final class Pem {
                     .map(X509Certificate.class::cast)
                     .toList();
             if (certificates.isEmpty()) {
-                throw new BadPem(file, "holds no certificate");
+                throw new BadPem(file, "contains no certificate");
             }
             return certificates;
         } catch (CertificateException e) {
-            throw new BadPem(file, "holds what is no certificate");
+            throw new BadPem(file, "contains an invalid certificate");
         }
     }
 
-    /** The private key in a file, which has to be that of a certificate. */
+    /** Reads a private key and verifies that it matches the certificate's public key. */
     public static PrivateKey privateKey(Path file, PublicKey certified, Path certificate, String remedy) throws BadPem {
         String text = new String(bytes(file, remedy), StandardCharsets.US_ASCII);
         int from = text.indexOf(BEGIN);
         int to = text.indexOf(END);
         if (from < 0 || to < from) {
             String other = text.contains("PRIVATE KEY-----")
-                    ? "; 'openssl pkcs8 -topk8 -nocrypt -in FILE' makes one of another kind of key"
+                    ? "; convert other key formats with 'openssl pkcs8 -topk8 -nocrypt -in FILE'"
                     : "";
-            throw new BadPem(file, "holds no private key: PKCS #8, unencrypted, as PEM" + other);
+            throw new BadPem(file, "contains no private key in unencrypted PKCS #8 PEM format" + other);
         }
         byte[] encoded = {};
         try {
@@ -91,13 +95,14 @@ public final class Pem {
             }
             return key;
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new BadPem(file, "holds no private key that suits the certificate in " + certificate.getFileName());
+            throw new BadPem(
+                    file, "contains no private key that matches the certificate in " + certificate.getFileName());
         } finally {
             Arrays.fill(encoded, (byte) 0);
         }
     }
 
-    /** Whether they are a pair: while files are being replaced, they may not be. */
+    /** Returns whether the keys are a pair, which they may not be while the files are being replaced. */
     private static boolean belong(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         String algorithm = switch (certified.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
@@ -114,7 +119,7 @@ public final class Pem {
         return signature.verify(signed);
     }
 
-    /** What shows a certificate to the other side. */
+    /** Returns key managers that present the given certificate chain. */
     public static KeyManager[] keyManagers(PrivateKey key, List<X509Certificate> chain)
             throws GeneralSecurityException, IOException {
         KeyStore own = KeyStore.getInstance("PKCS12");
@@ -125,7 +130,7 @@ public final class Pem {
         return keys.getKeyManagers();
     }
 
-    /** What believes in certificates that these authorities vouch for, and in no others. */
+    /** Returns trust managers that trust only the given certificate authorities. */
     public static TrustManager[] trustManagers(List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -138,7 +143,9 @@ public final class Pem {
         return trust.getTrustManagers();
     }
 
-    /** Each connection is judged by the keys of the day: no session is taken up again. */
+    /**
+     * Minimizes the session caches. Sessions are not resumed, so each connection is checked against the current keys.
+     */
     public static void forgetSessions(SSLContext context) {
         context.getClientSessionContext().setSessionCacheSize(1);
         context.getServerSessionContext().setSessionCacheSize(1);

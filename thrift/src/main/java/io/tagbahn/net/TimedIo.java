@@ -6,7 +6,7 @@ import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
 
-/** The polling of an event loop, with a look at the clock before and behind it. */
+/** Wraps an event loop's I/O handler and records each round in {@link LoopTimes}. */
 final class TimedIo implements IoHandler {
 
     private final IoHandler io;
@@ -61,7 +61,7 @@ final class TimedIo implements IoHandler {
         return io.isCompatible(handleType);
     }
 
-    /** The loop as the polling sees it; it is told what part of its time was work. */
+    /** The context passed to the wrapped handler. Collects the time spent on I/O. */
     private static final class Timed implements IoHandlerContext {
 
         private static final long ROUNDING_NANOS = 500_000;
@@ -75,11 +75,14 @@ final class TimedIo implements IoHandler {
             return maySleep && context.canBlock();
         }
 
-        /** Netty rounds it to the nearest millisecond, and spins through the last half before each timer: here, up. */
+        /**
+         * Rounds the delay up. Netty rounds to the nearest millisecond and would spin for the last half before each
+         * timer.
+         */
         @Override
         public long delayNanos(long currentTimeNanos) {
             long nanos = context.delayNanos(currentTimeNanos);
-            return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // "never" stays as it is
+            return nanos <= 0 ? nanos : Math.max(nanos, nanos + ROUNDING_NANOS); // avoids overflow for "never"
         }
 
         @Override
@@ -99,7 +102,7 @@ final class TimedIo implements IoHandler {
         }
     }
 
-    /** Before the first round. */
+    /** Placeholder until the first round. */
     private static final class Never implements IoHandlerContext {
 
         @Override

@@ -5,21 +5,21 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/** One side of encrypted connections: where their engines come from, and whom it speaks with. */
+/** Provides TLS engines for one side of a connection, and authenticates the peer. */
 public interface TlsProvider {
 
     /**
-     * The engine for a new connection, in the mode of this side and with its demands set.
+     * Creates the engine for a new connection, configured for this side's mode and requirements.
      *
-     * <p>Asked for each connection, so that new keys hold from the next one on. Runs on an event loop.
+     * <p>Called on an event loop for each connection, so new keys apply from the next connection on.
      */
     SSLEngine newEngine();
 
     /**
-     * The name that the other side has proved to have.
+     * Authenticates the peer and returns its name.
      *
-     * @param session of a handshake that has succeeded
-     * @throws SSLException where this side doesn't speak with it; the message is for the log
+     * @param session the session of a successful handshake
+     * @throws SSLException if the peer is not accepted; the message is logged
      */
     String admit(SSLSession session) throws SSLException;
 }

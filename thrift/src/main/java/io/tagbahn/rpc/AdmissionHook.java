@@ -6,40 +6,42 @@ import java.util.Optional;
 import org.apache.thrift.TSerializable;
 
 /**
- * What decides at the door which calls a server begins, before it reads what they ask for.
+ * Admission control: decides whether the server starts a call, before its arguments are decoded.
  *
- * <p>A call that is refused costs the server the reading of its name and the writing of an answer that lies ready.
+ * <p>Shedding a call costs only reading its method name and writing a pre-encoded response.
  */
 @FunctionalInterface
 public interface AdmissionHook {
 
-    /** The door of one event loop; asked for once for each, on its thread. */
+    /** Creates the admission state of one event loop. Called once per loop, on its thread. */
     Door door(LoopTimes times);
 
-    /** A gate through which everything passes. */
+    /** Returns a hook that admits every call. */
     static AdmissionHook open() {
         return times -> Door.OPEN;
     }
 
-    /** The door of one event loop, used by its thread alone. */
+    /** Admission control for one event loop. Confined to that loop's thread. */
     interface Door {
 
-        /** Lets everything pass. */
+        /** Admits every call. */
         Door OPEN = (method, waitedNanos, nowNanos) -> Optional.empty();
 
         /**
-         * The answer to a call that is refused; nothing where it may begin.
+         * Returns the response for a call that is shed, or empty to admit the call.
          *
-         * @param method as the call names it; the server need not have it
-         * @param waitedNanos how long the call may have waited until now, unread or unbegun
-         * @param nowNanos by the ticker of the loops
+         * @param method the method name in the request, which the server may not implement
+         * @param waitedNanos upper bound on how long the call has waited to be read and started
+         * @param nowNanos the time on the event loops' ticker
          */
         Optional<? extends TSerializable> refusal(String method, long waitedNanos, long nowNanos);
 
-        /** A call that was begun has no answer yet: it waits for something else than this loop. */
+        /**
+         * Reports that an admitted call did not complete immediately and now waits for something other than this loop.
+         */
         default void waits(String method) {}
 
-        /** A call that has waited has its answer, after so long. */
+        /** Reports that such a call has completed, and how long it took. */
         default void answered(String method, long tookNanos) {}
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-/** Bytes on a connection after which nothing on it can be understood: it has to be closed. */
+/** The byte stream cannot be decoded any further, so the connection must be closed. */
 public final class BrokenStream extends Exception {
 
     private final CloseReason reason;

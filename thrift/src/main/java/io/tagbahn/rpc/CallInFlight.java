@@ -5,9 +5,9 @@ import org.apache.thrift.TSerializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that a server has begun, and its place among those with the same sequence id.
+ * A call that the server has started, linked to later calls with the same sequence id.
  *
- * <p>Lives on the event loop of its connection; only the result is put in from elsewhere.
+ * <p>Confined to the connection's event loop, except that another thread may set the result.
  */
 final class CallInFlight {
 
@@ -15,21 +15,20 @@ final class CallInFlight {
     final int sequenceId;
     final boolean oneway;
 
-    /** When it was begun. */
     long begunNanos;
 
-    /** Whether it was begun and had no answer at once. */
+    /** True if the handler did not complete immediately. */
     boolean waits;
 
-    /** The answer, once there is one; written before the call is handed to the event loop. */
+    /** The response, once available. Set before the call is handed back to the event loop. */
     @Nullable
     TSerializable reply;
 
-    /** The next call with the same sequence id: its answer comes after this one's. */
+    /** The next call with the same sequence id, whose response must follow this one's. */
     @Nullable
     CallInFlight next;
 
-    /** The last call with the same sequence id, kept by the first. */
+    /** The last call with the same sequence id. Maintained only on the first. */
     CallInFlight last;
 
     CallInFlight(String method, int sequenceId, boolean oneway) {

@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How many calls may be in flight in a server, and the connections that wait for their turn.
+ * Limits the calls in flight in a server, and queues the connections that wait for a permit.
  *
- * <p>A waiting connection is in the queue once at the most, so that the queue is bounded by the connections.
+ * <p>A connection is queued at most once, so the number of connections bounds the queue.
  */
 final class CallPermits {
 
@@ -37,14 +37,14 @@ final class CallPermits {
         wake();
     }
 
-    /** Runs the task, on any thread, when there may be a permit again. */
+    /** Runs the task, on any thread, when a permit may be available. */
     void await(Runnable task) {
         waiting.add(task);
-        // One may have come back before the task was in the queue.
+        // A permit may have been released before the task was queued.
         passOn();
     }
 
-    /** Lets the next in the queue have a try, where there is still something to be had. */
+    /** Wakes the next waiter if a permit is available. */
     void passOn() {
         if (taken.get() < max) {
             wake();

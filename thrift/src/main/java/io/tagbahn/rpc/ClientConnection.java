@@ -42,11 +42,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of a client, opened when there is a call to send and opened again when it was lost.
+ * One client connection. Connects when there is a call to send, and reconnects after a loss.
  *
- * <p>Everything runs on one event loop; calls come in through a queue that the client bounds.
+ * <p>Confined to one event loop. Calls arrive through a queue that {@link RpcClient} bounds.
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientConnection {
 
@@ -68,7 +68,7 @@ final class ClientConnection {
 
     private final WaitingCalls waiting = new WaitingCalls();
 
-    /** Not Netty's map of ints: with keys that follow one another, each removal there walks all that are left. */
+    /** Not Netty's IntObjectHashMap: with consecutive keys, each removal there scans all remaining entries. */
     private final Map<Integer, PendingCall<?>> inFlight = new HashMap<>();
 
     private @Nullable Channel channel;
@@ -78,13 +78,13 @@ final class ClientConnection {
     private int lastSequenceId;
     private boolean reading;
     private boolean closed;
-    /** Reads of this connection and those before it. */
+    /** Number of reads on this connection and its predecessors. */
     private long reads;
-    /** When the first call was written that ran out of time since anything was read. */
+    /** Write time of the first call that has timed out since the last read. */
     private long silentFromNanos;
 
     private boolean silent;
-    /** Why there is no connection; null where the last attempt has made one, or there was none. */
+    /** Why the last connection attempt failed; null if it succeeded or there was none. */
     private @Nullable Throwable lastFailure;
 
     ClientConnection(RpcClient client, Deadlines deadlines, HostLookup hostLookup) {
@@ -99,7 +99,7 @@ final class ClientConnection {
 
     // ------------------------------------------------------------ calls
 
-    /** Takes a call from any thread. */
+    /** Submits a call. Thread-safe. */
     void submit(PendingCall<?> call) {
         submitted.add(call);
         if (drainScheduled.compareAndSet(false, true) && !(reading && loop.inEventLoop())) {
@@ -122,7 +122,7 @@ final class ClientConnection {
         pump();
     }
 
-    /** Writes the calls that wait, as long as the connection takes them. */
+    /** Writes waiting calls while the channel is writable. */
     private void pump() {
         if (waiting.isEmpty()) {
             return;
@@ -183,7 +183,7 @@ final class ClientConnection {
         } catch (TException | RuntimeException e) {
             batch.writerIndex(start);
             deadlines.remove(call);
-            fail(call, new RegistryFault("call of " + call.method + " can't be written: " + e.getMessage(), e));
+            fail(call, new RegistryFault("cannot encode " + call.method + " request: " + e.getMessage(), e));
             return;
         } finally {
             protocol.done();
@@ -202,7 +202,7 @@ final class ClientConnection {
         return lastSequenceId;
     }
 
-    // ------------------------------------------------------------ answers
+    // ------------------------------------------------------------ responses
 
     private void receive(ByteBuf message) throws BrokenStream {
         protocol.readFrom(message);
@@ -215,7 +215,7 @@ final class ClientConnection {
             }
             PendingCall<?> call = inFlight.remove(head.seqid);
             if (call == null) {
-                // Its deadline has passed.
+                // The call has already timed out.
                 client.lateReplies.increment();
                 return;
             }
@@ -232,7 +232,8 @@ final class ClientConnection {
             return;
         }
         if (head.type != TMessageType.REPLY || !head.name.equals(call.method)) {
-            String what = "answer of type " + head.type + " from " + head.name + " to a call of " + call.method;
+            String what =
+                    "unexpected response to " + call.method + ": message type " + head.type + ", method " + head.name;
             fail(call, new RegistryFault(what));
             throw new BrokenStream(CloseReason.PROTOCOL_ERROR, what);
         }
@@ -241,7 +242,7 @@ final class ClientConnection {
             result.read(protocol);
             protocol.checkEnd("result");
         } catch (TException | RuntimeException e) {
-            fail(call, new RegistryFault("answer of " + call.method + " can't be read: " + e.getMessage(), e));
+            fail(call, new RegistryFault("cannot decode " + call.method + " response: " + e.getMessage(), e));
             return;
         }
         call.end();
@@ -256,7 +257,7 @@ final class ClientConnection {
                             + failure.getType() + ")",
                     failure);
         } catch (TException | RuntimeException e) {
-            return new RegistryFault("error answer of " + method + " can't be read: " + e.getMessage(), e);
+            return new RegistryFault("cannot decode " + method + " error response: " + e.getMessage(), e);
         }
     }
 
@@ -267,21 +268,26 @@ final class ClientConnection {
 
     // ------------------------------------------------------------ deadlines
 
-    /** Ends a call whose deadline has passed. */
+    /** Fails a call whose deadline has passed. */
     private void expire(PendingCall<?> call) {
         if (call.written) {
             inFlight.remove(call.sequenceId);
-            fail(call, new OutcomeUnknown("no answer of " + call.method + " from " + client.address() + " in time"));
+            fail(
+                    call,
+                    new OutcomeUnknown(
+                            "timed out waiting for the " + call.method + " response from " + client.address()));
             giveUpWhereSilent(call);
         } else {
             waiting.remove(call);
-            fail(call, unreachable("no connection to " + client.address() + " in time for " + call.method));
+            fail(
+                    call,
+                    unreachable("timed out waiting for a connection to " + client.address() + " for " + call.method));
         }
     }
 
     /**
-     * Closes a connection on which nothing at all comes while calls run out of time, for as long as opening another may take:
-     * the other end, or something on the way, may have forgotten it, and TCP would go on for a quarter of an hour.
+     * Closes the connection if calls time out and nothing has been received for the connect timeout. The peer or a
+     * middlebox may have dropped its state, and TCP would keep retransmitting for about 15 minutes.
      */
     private void giveUpWhereSilent(PendingCall<?> expired) {
         Channel open = channel;
@@ -295,7 +301,7 @@ final class ClientConnection {
         long silentNanos = client.nanoTicker().getAsLong() - silentFromNanos;
         if (silentNanos >= client.config().connectTimeout().toNanos()) {
             log.warn(
-                    "closing connection to {}: nothing has come for {} ms",
+                    "closing connection to {}: nothing received for {} ms",
                     client.address(),
                     TimeUnit.NANOSECONDS.toMillis(silentNanos));
             open.close();
@@ -363,13 +369,15 @@ final class ClientConnection {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Why the last attempt to connect failed is the same for those that come before the next one. */
+    /**
+     * Includes the cause of the last failed connection attempt, which also applies to calls made before the next one.
+     */
     private Unreachable unreachable(String what) {
         Throwable cause = lastFailure;
         return cause == null ? new Unreachable(what) : new Unreachable(what + ": " + cause.getMessage(), cause);
     }
 
-    /** Exponential, with full jitter. */
+    /** Exponential backoff with full jitter. */
     private long reconnectDelayNanos() {
         RpcClientConfig config = client.config();
         long bound = config.reconnectDelayMin().toNanos() << Math.min(failedAttempts - 1, BACKOFF_DOUBLINGS_MAX);
@@ -394,11 +402,11 @@ final class ClientConnection {
             deadlines.remove(call);
             fail(call, new OutcomeUnknown("connection to " + client.address() + " lost during " + call.method + why));
         }
-        // Those that have not been sent go over the next connection.
+        // Calls that were not sent yet use the next connection.
         pump();
     }
 
-    /** Ends every call and the connection; runs on the loop. */
+    /** Fails all calls and closes the connection. Runs on the loop. */
     private void shut() {
         closed = true;
         drain();
@@ -414,7 +422,7 @@ final class ClientConnection {
         return loop.inEventLoop();
     }
 
-    /** Begins to close; the task runs when that is done. */
+    /** Closes asynchronously, then runs the task. */
     void close(Runnable done) {
         try {
             loop.execute(() -> {
@@ -438,7 +446,7 @@ final class ClientConnection {
         }
     }
 
-    /** What the channel reports. */
+    /** Handles the events of one channel. */
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private final Channel opened;
@@ -458,7 +466,7 @@ final class ClientConnection {
             }
         }
 
-        /** An encrypted connection is one when both sides know each other; until then nothing counts as sent. */
+        /** A TLS connection is open only after authentication. No call counts as sent before that. */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent handshake) {
@@ -480,7 +488,7 @@ final class ClientConnection {
                         failure instanceof SSLException tls
                                 ? new SSLException(Handshakes.told(tls), tls)
                                 : new SSLException(
-                                        "closed during the handshake of TLS: is the port a plain one?", failure));
+                                        "connection closed during the TLS handshake; is the port plaintext?", failure));
                 opened.close();
             }
         }
@@ -495,7 +503,7 @@ final class ClientConnection {
             counted = true;
             failedAttempts = 0;
             lastFailure = null;
-            reads++; // calls that were written to another connection say nothing of this one
+            reads++; // calls written to an earlier connection must not count against this one
             silent = false;
             channel = opened;
             pump();
@@ -552,7 +560,8 @@ final class ClientConnection {
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             SSLException failure = Handshakes.failure(cause);
             if (failure != null) {
-                // Also where the other side refuses this one, which it can only do once this side's handshake is over.
+                // Also covers the peer rejecting our certificate, which it can do only after our handshake has
+                // finished.
                 broken = ": " + Handshakes.told(failure);
             } else if (!(cause instanceof java.io.IOException)) {
                 log.warn("connection to {} failed", client.address(), cause);

@@ -1,32 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-/** Why a server ended a connection, or found it ended. */
+/** The reason why a server connection ended. */
 public enum CloseReason {
-    /** The other side closed it. */
+    /** The peer closed the connection. */
     PEER,
-    /** The first bytes were no Thrift. */
+    /** The first bytes were not Thrift. */
     NOT_THRIFT,
-    /** The first bytes were no TLS, where connections are encrypted. */
+    /** The first bytes were not TLS, on a port that requires it. */
     NOT_TLS,
-    /** A handshake or an encrypted record was bad, or the other side is none that is spoken with. */
+    /** The TLS handshake or a record was invalid, or the peer was not accepted. */
     TLS_FAILED,
-    /** Bytes later on were no Thrift, or broke a limit of a message. */
+    /** Later bytes were not valid Thrift, or exceeded a message limit. */
     PROTOCOL_ERROR,
-    /** No handshake or no whole first message came in time. */
+    /** The handshake or the first message did not complete in time. */
     FIRST_FRAME_TIMEOUT,
-    /** A message stopped on its way. */
+    /** A partly received message made no progress. */
     STALLED_FRAME,
-    /** The other side did not read its answers. */
+    /** The peer did not read its responses. */
     STALLED_READER,
-    /** Nothing happened for the idle time. */
+    /** The idle timeout expired. */
     IDLE,
-    /** There were as many connections as are allowed. */
+    /** The connection limit was reached. */
     CONNECTION_LIMIT,
-    /** Messages on their way took as much memory as is allowed. */
+    /** Partly received messages exceeded the memory limit. */
     INBOUND_LIMIT,
     /** The server was closed. */
     SERVER_CLOSED,
-    /** The network failed. */
+    /** An I/O error occurred. */
     NETWORK_ERROR
 }

@@ -4,10 +4,10 @@ package io.tagbahn.rpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time-outs of one connection, as time stamps that are looked at now and then: no timer is set or moved for a read.
+ * The timeouts of one connection, kept as timestamps that a periodic task checks, so a read never sets a timer.
  *
- * <p>A message on its way makes headway where at least {@link #HEADWAY_BYTES_MIN} bytes come in each time-out: a byte
- * now and then does not keep a connection.
+ * <p>A partly received message makes progress only if at least {@link #HEADWAY_BYTES_MIN} bytes arrive per timeout
+ * period. Trickling single bytes does not keep a connection open.
  */
 final class ConnectionTimeouts {
 
@@ -23,7 +23,7 @@ final class ConnectionTimeouts {
 
     private long lastReadNanos;
     private long lastCallEndNanos;
-    /** Since when the message on its way is watched, and the bytes that have come since. */
+    /** Start of the current progress window, and the bytes received in it. */
     private long windowNanos;
 
     private long windowBytes;
@@ -61,7 +61,7 @@ final class ConnectionTimeouts {
         lastCallEndNanos = nowNanos;
     }
 
-    /** While the connection isn't read, nothing can be said against its sender. */
+    /** While reading is paused, the sender is not at fault for a lack of progress. */
     void readingChanged(boolean reads, long nowNanos) {
         paused = !reads;
         windowOpen = false;
@@ -79,7 +79,7 @@ final class ConnectionTimeouts {
         return lastReadNanos;
     }
 
-    /** Whether a connection that is being closed has not managed to within the time of a stalled frame. */
+    /** Returns whether closing has taken longer than the stalled-frame timeout. The first call starts the clock. */
     boolean closingSince(long nowNanos) {
         if (!closing) {
             closing = true;
@@ -88,7 +88,7 @@ final class ConnectionTimeouts {
         return nowNanos - closingNanos >= stalledFrameTimeoutNanos;
     }
 
-    /** The time-out that is over, or null. */
+    /** Returns the timeout that has expired, or null. */
     @Nullable
     CloseReason due(
             long nowNanos,

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deadlines of pending calls in a ring of slots of a few milliseconds: putting a call in and taking it out costs
- * the same however many there are. Belongs to one thread and knows no clock.
+ * A hashed timing wheel for call deadlines, with constant-time insertion and removal. Confined to one thread; the
+ * caller supplies the time.
  */
 final class DeadlineWheel {
 
@@ -21,7 +21,7 @@ final class DeadlineWheel {
         tick = Math.floorDiv(nowNanos, TICK_NANOS);
     }
 
-    /** Passes over time in which the wheel was empty. */
+    /** Skips time during which the wheel was empty. */
     void skipTo(long nowNanos) {
         tick = Math.max(tick, Math.floorDiv(nowNanos, TICK_NANOS));
     }
@@ -31,7 +31,7 @@ final class DeadlineWheel {
     }
 
     void add(PendingCall<?> call) {
-        // A call that is due already goes into the next slot to be looked at.
+        // An overdue call goes into the next slot to be visited.
         long due = Math.max(Math.floorDiv(call.deadlineNanos, TICK_NANOS) + 1, tick + 1);
         int slot = (int) Math.floorMod(due, (long) SLOTS);
         PendingCall<?> head = slots[slot];
@@ -65,10 +65,10 @@ final class DeadlineWheel {
         size--;
     }
 
-    /** Takes out the calls whose deadline is over. */
+    /** Removes the calls whose deadline has passed and hands them to the consumer. */
     void advance(long nowNanos, Consumer<PendingCall<?>> expired) {
         long now = Math.floorDiv(nowNanos, TICK_NANOS);
-        // After a long pause every slot is looked at once.
+        // After a long pause, visit each slot only once.
         tick = Math.max(tick, now - SLOTS);
         while (tick < now) {
             tick++;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Ends the calls of one event loop at their deadlines; ticks only while there are any. */
+/** Expires the client calls of one event loop at their deadlines. Ticks only while calls are pending. */
 final class Deadlines {
 
     /** One instance per running loop, shared by all its client connections. */
@@ -40,7 +40,7 @@ final class Deadlines {
 
     void add(PendingCall<?> call) {
         if (wheel.size() == 0) {
-            // Nothing was due in the meantime.
+            // Nothing was due while the wheel was empty.
             wheel.skipTo(nanoTicker.getAsLong());
         }
         wheel.add(call);

@@ -11,7 +11,7 @@ import org.apache.thrift.TException;
 import org.apache.thrift.TSerializable;
 import org.apache.thrift.protocol.TProtocol;
 
-/** The answer to many calls, encoded once. Immutable. */
+/** A response that is encoded once and sent for many calls. Immutable. */
 public final class EncodedResponse implements TSerializable {
 
     private final TSerializable answer;
@@ -19,10 +19,10 @@ public final class EncodedResponse implements TSerializable {
     private final byte[] compact;
 
     /**
-     * Encodes an answer.
+     * Encodes a response.
      *
-     * @param answer the result struct of a method, which must not be changed any more
-     * @throws IllegalArgumentException where it can't be written, as without a required field
+     * @param answer a method's result struct, which must not be modified afterwards
+     * @throws IllegalArgumentException if it cannot be encoded, for example because a required field is missing
      */
     public EncodedResponse(TSerializable answer) {
         this.answer = answer;
@@ -38,13 +38,13 @@ public final class EncodedResponse implements TSerializable {
         try {
             answer.write(protocol);
         } catch (TException e) {
-            throw new IllegalArgumentException(answer + " can't be written", e);
+            throw new IllegalArgumentException("cannot encode " + answer, e);
         }
         protocol.writeMessageEnd();
         return ByteBufUtil.getBytes(buffer);
     }
 
-    /** What was encoded. */
+    /** Returns the result struct that was encoded. */
     public TSerializable answer() {
         return answer;
     }
@@ -62,6 +62,6 @@ public final class EncodedResponse implements TSerializable {
 
     @Override
     public void read(TProtocol protocol) {
-        throw new UnsupportedOperationException("an answer that lies ready is not read");
+        throw new UnsupportedOperationException("an encoded response is write-only");
     }
 }

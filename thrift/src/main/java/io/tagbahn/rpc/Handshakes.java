@@ -10,16 +10,16 @@ import java.time.Duration;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS handshakes of both sides, and what their failures mean. */
+/** Creates TLS handlers for clients and servers, and classifies their failures. */
 final class Handshakes {
 
     private Handshakes() {}
 
     /**
-     * The handler of a new connection.
+     * Creates the TLS handler of a new connection.
      *
-     * <p>It signs and verifies on the event loop, half a millisecond for a handshake: on another thread, a failure may
-     * come when the connection has gone, and Netty then logs a warning for each such connection of a stranger.
+     * <p>The handshake (about 0.5 ms) runs on the event loop. On another thread it could fail after the connection has
+     * closed, and Netty would log a warning for each such connection, which any unauthenticated sender could trigger.
      */
     static SslHandler handler(TlsProvider tls, Duration longest) {
         SslHandler handler = new SslHandler(tls.newEngine());
@@ -27,7 +27,7 @@ final class Handshakes {
         return handler;
     }
 
-    /** The failure of TLS behind what a channel reports; null where it is something else. */
+    /** Returns the TLS failure that caused a channel exception, or null if there is none. */
     static @Nullable SSLException failure(Throwable cause) {
         Throwable failure = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         return failure instanceof SSLException broken ? broken : null;
@@ -40,10 +40,10 @@ final class Handshakes {
         return failure instanceof NotSslRecordException ? CloseReason.NOT_TLS : CloseReason.TLS_FAILED;
     }
 
-    /** For the log: without the bytes that Netty's message has, which can be as many as the sender likes. */
+    /** Describes a failure for the log, without the sender's bytes, which Netty includes without limit. */
     static String told(SSLException failure) {
         return failure instanceof NotSslRecordException
-                ? "bytes that are no TLS, where only encrypted connections are taken"
+                ? "received plaintext on a connection that requires TLS"
                 : String.valueOf(failure.getMessage());
     }
 }

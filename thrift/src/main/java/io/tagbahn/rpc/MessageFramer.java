@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of one connection into messages, in whatever pieces they come.
+ * Splits a connection's bytes into messages, however they are fragmented.
  *
- * <p>Memory is taken for bytes that have come, never for bytes that were announced. A message is read where it lies.
- * Use: {@link #add}; while {@link #next}, read from {@link #message}, then {@link #consumed}.
+ * <p>Memory is allocated only for received bytes, never for an announced length, and messages are read in place. Usage:
+ * call {@link #add}; then, while {@link #next} is true, read {@link #message} and call {@link #consumed}.
  */
 final class MessageFramer {
 
@@ -24,14 +24,14 @@ final class MessageFramer {
     private @Nullable MessageScanner scanner;
     private @Nullable ByteBuf pending;
 
-    /** Whether the reader and writer index of the bytes are those of a message. */
+    /** True while the buffer's reader and writer indexes delimit one message. */
     private boolean open;
 
     private int messageStart;
     private int messageEnd;
     private int bytesEnd;
 
-    /** Of a connection whose form its first bytes tell. */
+    /** Creates a framer that detects the wire form from the first bytes. */
     MessageFramer(ByteBufAllocator allocator, MessageLimits limits) {
         this.allocator = allocator;
         this.limits = limits;
@@ -49,12 +49,12 @@ final class MessageFramer {
         }
     }
 
-    /** The form of the connection; empty until its first bytes have come. */
+    /** Returns the connection's wire form, or empty until it has been detected. */
     Optional<WireForm> form() {
         return Optional.ofNullable(form);
     }
 
-    /** Takes over bytes that have come. */
+    /** Takes ownership of received bytes. */
     void add(ByteBuf bytes) {
         ByteBuf kept = pending;
         if (kept == null) {
@@ -77,7 +77,7 @@ final class MessageFramer {
         bytes.release();
     }
 
-    /** Whether there is a whole message. */
+    /** Returns whether a complete message is available. */
     boolean next() throws BrokenStream {
         if (open) {
             return true;
@@ -116,7 +116,7 @@ final class MessageFramer {
         return true;
     }
 
-    /** Length of the frame that begins the bytes; -1 where it isn't all there. */
+    /** Returns the length of the first frame, or -1 if it is incomplete. */
     private int frameLength(ByteBuf bytes) throws BrokenStream {
         int count = bytes.readableBytes();
         if (count < LENGTH_BYTES) {
@@ -127,12 +127,12 @@ final class MessageFramer {
         if (length <= 0 || length > limits.frameBytesMax()) {
             throw new BrokenStream(
                     CloseReason.PROTOCOL_ERROR,
-                    "frame of " + length + " bytes; 1.." + limits.frameBytesMax() + " are allowed");
+                    "frame size must be between 1 and " + limits.frameBytesMax() + " bytes, got " + length);
         }
         return count - LENGTH_BYTES < length ? -1 : length;
     }
 
-    /** The message; it begins and ends at the buffer's reader and writer index. */
+    /** Returns the current message, delimited by the buffer's reader and writer indexes. */
     ByteBuf message() {
         ByteBuf bytes = pending;
         if (bytes == null || !open) {
@@ -141,18 +141,18 @@ final class MessageFramer {
         return bytes;
     }
 
-    /** Whether the head of the message that broke off can be read. */
+    /** Returns whether the header of an invalid message is complete, so that an error response can be sent. */
     boolean brokeBehindHead() {
         return scanner != null && scanner.headComplete();
     }
 
-    /** The bytes that are not yet a message, or none. */
+    /** Returns the unconsumed bytes, or null if there are none. */
     @Nullable
     ByteBuf rest() {
         return pending;
     }
 
-    /** Passes on to the next message. */
+    /** Discards the current message. */
     void consumed() {
         ByteBuf bytes = message();
         open = false;
@@ -162,25 +162,25 @@ final class MessageFramer {
         }
     }
 
-    /** Leaves the message for later. */
+    /** Leaves the current message to be returned again later. */
     void putBack() {
         message().setIndex(messageStart, bytesEnd);
         open = false;
     }
 
-    /** Bytes of a message that is not all there. */
+    /** Returns the number of buffered bytes that have not been returned as a message. */
     int partialBytes() {
         ByteBuf bytes = pending;
         return bytes == null || open ? 0 : bytes.readableBytes();
     }
 
-    /** Memory held, in bytes. */
+    /** Returns the memory in use, in bytes. */
     int heldBytes() {
         ByteBuf bytes = pending;
         return bytes == null ? 0 : bytes.capacity();
     }
 
-    /** Moves a small rest out of a large buffer, so that waiting for the next bytes holds little memory. */
+    /** Moves a small remainder out of a large buffer, so that a waiting connection uses little memory. */
     void trim() {
         ByteBuf bytes = pending;
         if (bytes == null || open) {

@@ -11,11 +11,11 @@ import org.apache.thrift.protocol.TProtocolException;
 import org.apache.thrift.protocol.TType;
 
 /**
- * Finds where an unframed message ends, as its bytes come in.
+ * Finds the end of an unframed message incrementally.
  *
- * <p>Nothing says how long such a message is, so its structure has to be walked. The walk goes on where it stopped when
- * more bytes come, so that every byte is looked at once however small the pieces are. It keeps the limits that the
- * protocols keep, and so refuses a size before the bytes that it announces are waited for.
+ * <p>An unframed message has no length prefix, so its structure must be walked. The walk resumes when more bytes
+ * arrive, so each byte is scanned once however the message is fragmented. The scanner applies the protocols' limits and
+ * rejects an excessive size before waiting for its bytes.
  */
 public final class MessageScanner {
 
@@ -40,7 +40,7 @@ public final class MessageScanner {
     private final MessageLimits limits;
 
     private final Kind[] kinds;
-    /** Values still to come on each level. */
+    /** Values remaining at each nesting level. */
     private final long[] left;
 
     private final byte[] keyTypes;
@@ -49,11 +49,11 @@ public final class MessageScanner {
     private Stage stage = Stage.VERSION;
     private int depth;
     private int entriesLeft;
-    /** Bytes of the message that are behind. */
+    /** Bytes of the message scanned so far. */
     private int scanned;
-    /** Bytes after those that need no looking at. */
+    /** Bytes to skip before scanning continues. */
     private long skip;
-    /** Type of a value whose length or head comes next; STOP where none does. */
+    /** Type of the value whose length or header comes next, or STOP if there is none. */
     private byte pendingType = TType.STOP;
 
     private int number;
@@ -68,7 +68,7 @@ public final class MessageScanner {
         entriesLeft = limits.containerEntriesMax();
     }
 
-    /** Begins the next message. */
+    /** Prepares for the next message. */
     public void reset() {
         stage = Stage.VERSION;
         depth = 0;
@@ -78,7 +78,7 @@ public final class MessageScanner {
         pendingType = TType.STOP;
     }
 
-    /** Bytes of the message that begins at the reader index, or -1 where its end isn't there yet. */
+    /** Returns the length of the message at the reader index, or -1 if it is incomplete. */
     public int scan(ByteBuf bytes) throws BrokenStream {
         int start = bytes.readerIndex();
         int available = bytes.readableBytes();
@@ -109,12 +109,12 @@ public final class MessageScanner {
         }
     }
 
-    /** Whether the head of the message, with its name and sequence id, has been passed. */
+    /** Returns whether the message header, with name and sequence id, has been scanned. */
     boolean headComplete() {
         return stage == Stage.BODY || stage == Stage.END;
     }
 
-    /** Takes the next element; answers how many bytes it took. */
+    /** Scans the next element and returns the number of bytes consumed. */
     private int step(ByteBuf bytes, int at, int count) throws TProtocolException {
         return switch (stage) {
             case VERSION -> version(bytes, at, count);
@@ -145,7 +145,7 @@ public final class MessageScanner {
                         && (bytes.getByte(at + 1) & CompactProtocol.VERSION_MASK) == CompactProtocol.VERSION
                 : (bytes.getInt(at) & 0xFFFFFF00) == BinaryProtocol.VERSION;
         if (!right) {
-            throw new TProtocolException(TProtocolException.BAD_VERSION, "message of another protocol or version");
+            throw new TProtocolException(TProtocolException.BAD_VERSION, "unsupported protocol or version");
         }
         stage = compact ? Stage.SEQUENCE_ID : Stage.NAME;
         return size;
@@ -246,7 +246,7 @@ public final class MessageScanner {
             used += idBytes;
         }
         byte type = CompactProtocol.type(head);
-        // The head of a boolean field is its value too.
+        // The header of a boolean field contains its value.
         if (type != TType.BOOL) {
             begin(type);
         }
@@ -265,7 +265,7 @@ public final class MessageScanner {
         }
     }
 
-    /** Takes the length of a string, the head of a container or a number of variable length. */
+    /** Scans a string length, a container header or a varint. */
     private int value(ByteBuf bytes, int at, int count) throws TProtocolException {
         byte type = pendingType;
         int used = switch (type) {
@@ -370,7 +370,7 @@ public final class MessageScanner {
         return 4;
     }
 
-    /** Takes a number of variable length; where it isn't all there the stage is set back. */
+    /** Scans a varint. If it is incomplete, reverts to the given stage. */
     private int varint(ByteBuf bytes, int at, int count, int bytesMax, Stage stageIfIncomplete)
             throws TProtocolException {
         long value = 0;
@@ -386,14 +386,14 @@ public final class MessageScanner {
                 return i + 1;
             }
         }
-        throw new TProtocolException(TProtocolException.INVALID_DATA, "number of more than " + bytesMax + " bytes");
+        throw new TProtocolException(TProtocolException.INVALID_DATA, "varint longer than " + bytesMax + " bytes");
     }
 
     private int bytesMin(byte type) throws TProtocolException {
         return compact ? CompactProtocol.bytesMin(type) : BinaryProtocol.bytesMin(type);
     }
 
-    /** Bytes of every value of a type, or 0 where they differ. */
+    /** Returns the size of a fixed-size type, or 0 for a variable-size type. */
     private int fixedBytes(byte type) {
         return switch (type) {
             case TType.BOOL, TType.BYTE -> 1;

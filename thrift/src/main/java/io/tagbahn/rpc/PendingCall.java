@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.jspecify.annotations.Nullable;
 
-/** A call of a client that has not ended: the stage that its caller waits on, and its place in the deadline wheel. */
+/**
+ * An unfinished client call: the future that the caller holds, and a node in the deadline wheel and the write queue.
+ */
 final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
     final String method;
@@ -20,12 +22,12 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
     boolean written;
     int sequenceId;
 
-    /** When it was written, and how often its connection had been read until then. */
+    /** The write time, and the connection's read count at that time. */
     long writtenNanos;
 
     long readsBefore;
 
-    /** Neighbours in the slot of the wheel; the slot is -1 where it is in none. */
+    /** Links in the wheel's slot. The slot is -1 if the call is not in the wheel. */
     @Nullable
     PendingCall<?> before;
 
@@ -34,7 +36,7 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
     int slot = -1;
 
-    /** Neighbours among the calls that wait to be written. */
+    /** Links in {@link WaitingCalls}. */
     @Nullable
     PendingCall<?> waitsAfter;
 
@@ -56,12 +58,12 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
         this.ended = ended;
     }
 
-    /** Ends the call because its deadline has passed. */
+    /** Fails the call because its deadline has passed. */
     void expire() {
         expiry.accept(this);
     }
 
-    /** Gives the place of the call back, before its caller hears of its end. */
+    /** Releases the call's share of the pending limit. Called before the future completes. */
     void end() {
         ended.run();
     }

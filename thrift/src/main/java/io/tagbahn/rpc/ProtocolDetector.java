@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The first bytes of a connection: they tell in which form of Thrift it speaks, six at the most.
+ * Detects a connection's Thrift wire form from its first bytes, six at most.
  *
- * <p>A strict binary message begins with 80 01, a compact one with 82 and a byte whose low five bits are the version,
- * 1. Read as the length of a frame both are negative. So such a beginning is an unframed message, and such bytes after
- * four others a framed one.
+ * <p>A strict binary message starts with 80 01. A compact message starts with 82 and a byte whose low five bits are the
+ * version, 1. Both would be negative as a frame length, so at offset 0 they mean an unframed message, and at offset 4 a
+ * framed one.
  */
 final class ProtocolDetector {
 
@@ -21,7 +21,7 @@ final class ProtocolDetector {
 
     private ProtocolDetector() {}
 
-    /** The form of a connection that begins like this; empty where more bytes are needed. */
+    /** Returns the wire form, or empty if more bytes are needed. */
     static Optional<WireForm> recognise(ByteBuf bytes, int frameBytesMax) throws BrokenStream {
         int count = bytes.readableBytes();
         int at = bytes.readerIndex();
@@ -66,11 +66,11 @@ final class ProtocolDetector {
     private static BrokenStream notThrift(ByteBuf bytes, int length) {
         return new BrokenStream(
                 CloseReason.NOT_THRIFT,
-                guess(bytes, length) + ", beginning "
+                guess(bytes, length) + ", starting with "
                         + ByteBufUtil.hexDump(bytes, bytes.readerIndex(), Math.min(bytes.readableBytes(), 8)));
     }
 
-    /** What the bytes look like, for the log. */
+    /** Guesses the protocol of non-Thrift bytes, for the log. */
     private static String guess(ByteBuf bytes, int length) {
         int at = bytes.readerIndex();
         int count = bytes.readableBytes();
@@ -87,8 +87,8 @@ final class ProtocolDetector {
             };
         }
         if (count >= 2 && bytes.getByte(at) == 0x16 && bytes.getByte(at + 1) == 3) {
-            return "a TLS hello, where connections are plain (tls.cert and tls.key at the node encrypt them; a client of a"
-                    + " plain port goes without --tls)";
+            return "a TLS hello on a plaintext port (set tls.cert and tls.key on "
+                    + "the node, or connect without --tls)";
         }
         if (count >= 4 && bytes.getByte(at + 2) == 1 && bytes.getByte(at + 3) == 0 && length > 0) {
             return "a TChannel init";

@@ -12,10 +12,10 @@ import org.apache.thrift.protocol.TMessage;
 import org.apache.thrift.protocol.TMessageType;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of one connection, written one behind the other into one buffer until that goes to the channel. */
+/** Batches the encoded responses of one connection into one buffer before writing it to the channel. */
 final class ResponseBatch {
 
-    /** Size from which the buffer goes to the channel. */
+    /** The buffer is written to the channel once it reaches this size. */
     private static final int BATCH_BYTES = 1 << 16;
 
     private static final int BATCH_BYTES_FIRST = 512;
@@ -26,7 +26,7 @@ final class ResponseBatch {
     private @Nullable ByteBuf batch;
     private boolean unflushed;
     private int flushedEarly;
-    /** Of the next buffer: as much as the last one came to, since growing means copying. */
+    /** Initial size of the next buffer, based on the last one, because growing a buffer copies it. */
     private int likelyBytes = BATCH_BYTES_FIRST;
 
     ResponseBatch(ServerShared shared, Channel channel) {
@@ -34,12 +34,15 @@ final class ResponseBatch {
         this.channel = channel;
     }
 
-    /** Whether all answers are on their way: one that filled the buffer is with the channel, which holds it back. */
+    /**
+     * Returns whether all responses have been flushed. A full buffer that was written but not flushed still counts as
+     * pending.
+     */
     boolean isEmpty() {
         return batch == null && !unflushed;
     }
 
-    /** Adds an answer; one that is too long or can't be written becomes an error. */
+    /** Adds a response. One that is too long or cannot be encoded is replaced by an error. */
     void add(CallInFlight call, TSerializable reply, WireForm form) {
         ByteBuf out = batch;
         if (out == null) {
@@ -52,7 +55,7 @@ final class ResponseBatch {
         } catch (MessageTooLong e) {
             out.writerIndex(start);
             shared.counters.repliesTooLong.increment();
-            appendError(out, call, "answer of " + call.method + " would be a " + e.getMessage(), form);
+            appendError(out, call, "response of " + call.method + " would be a " + e.getMessage(), form);
         } catch (TException | RuntimeException e) {
             out.writerIndex(start);
             shared.counters.handlerFailures.increment();
@@ -88,11 +91,11 @@ final class ResponseBatch {
         try {
             append(out, call, new TApplicationException(TApplicationException.INTERNAL_ERROR, message), form);
         } catch (TException e) {
-            throw new IllegalStateException("error of " + call.method + " can't be written", e);
+            throw new IllegalStateException("cannot encode the error response of " + call.method, e);
         }
     }
 
-    /** Hands the answers to the channel, which does not flush them yet. */
+    /** Writes the batch to the channel without flushing. */
     @SuppressWarnings("FutureReturnValueIgnored")
     void write() {
         ByteBuf out = batch;
@@ -105,7 +108,7 @@ final class ResponseBatch {
         }
     }
 
-    /** Sends all answers on their way. */
+    /** Writes and flushes all responses. */
     void flush() {
         flushedEarly = 0;
         write();
@@ -114,8 +117,8 @@ final class ResponseBatch {
     }
 
     /**
-     * Sends a full buffer on its way, while its bytes are in the processor's cache. After some of them in a row they pile up, which
-     * pauses the connection and gives others their turn.
+     * Flushes a full buffer while its bytes are still in the CPU cache. After {@link #FLUSHED_EARLY_MAX} in a row,
+     * buffers pile up instead, which pauses this connection and lets others run.
      */
     void flushFull() {
         if (unflushed && flushedEarly < FLUSHED_EARLY_MAX) {

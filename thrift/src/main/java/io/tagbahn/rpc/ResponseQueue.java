@@ -11,41 +11,41 @@ import java.util.function.Supplier;
 import org.apache.thrift.TSerializable;
 
 /**
- * The answers of one connection on their way out: in the order in which calls complete, and in that of the calls where a
- * sequence id repeats among those in flight.
+ * Orders the responses of one connection: by completion, or by request if a sequence id repeats among the calls in
+ * flight.
  *
- * <p>An answer becomes bytes only while the channel takes some: those of many calls that complete at a time, as where all of
- * them waited for the same change, are held as they are until the reader has taken what came before. There are at most as
- * many as calls may be in flight. Lives on the event loop of its connection.
+ * <p>A response is encoded only while the channel is writable. When many calls complete at once, such as long polls on
+ * the same change, their responses stay unencoded until the peer has read the earlier ones. The limit on calls in
+ * flight bounds their number. Confined to the connection's event loop.
  */
 final class ResponseQueue {
 
     private final Channel channel;
     private final ResponseBatch batch;
     private final Supplier<WireForm> form;
-    /** The first call of each sequence id. */
+    /** The first call in flight for each sequence id. */
     private final Map<Integer, CallInFlight> inFlight = new HashMap<>();
-    /** What is answered and not written yet; it goes out in this order, and before everything else. */
+    /** Completed calls that are not yet encoded. They are sent in this order, before any others. */
     private final Queue<CallInFlight> held = new ArrayDeque<>();
 
-    /** @param form of the connection, once an answer is written */
+    /** @param form supplies the connection's wire form, which is known by the time of the first response */
     ResponseQueue(Channel channel, ResponseBatch batch, Supplier<WireForm> form) {
         this.channel = channel;
         this.batch = batch;
         this.form = form;
     }
 
-    /** Whether all answers are on their way. */
+    /** Returns whether all responses have been flushed. */
     boolean isEmpty() {
         return held.isEmpty() && batch.isEmpty();
     }
 
-    /** Answers that wait for the channel to take them. */
+    /** Returns the number of responses that wait for the channel to become writable. */
     int held() {
         return held.size();
     }
 
-    /** Keeps the place of a call that was begun and has no answer yet. */
+    /** Reserves the position of a call that did not complete immediately. */
     void enqueue(CallInFlight call) {
         if (call.oneway) {
             return;
@@ -59,7 +59,7 @@ final class ResponseQueue {
         }
     }
 
-    /** Answers a call that was begun just now. */
+    /** Responds to a call that completed immediately. */
     void finish(CallInFlight call, TSerializable reply) {
         if (call.oneway) {
             return;
@@ -74,7 +74,7 @@ final class ResponseQueue {
         }
     }
 
-    /** Writes what is complete at the front of the calls with the sequence id of this one. */
+    /** Writes the completed calls at the front of the chain with this call's sequence id. */
     void advance(CallInFlight call) {
         if (call.oneway || inFlight.get(call.sequenceId) != call) {
             return;
@@ -103,7 +103,7 @@ final class ResponseQueue {
         }
     }
 
-    /** Writes what was held, as far as the channel takes it. */
+    /** Writes deferred responses while the channel is writable. */
     void resume() {
         while (!held.isEmpty() && channel.isWritable()) {
             CallInFlight call = held.remove();

@@ -5,11 +5,10 @@ import java.net.SocketAddress;
 import java.util.Optional;
 
 /**
- * What the transport knows of a call.
+ * Transport-level information about a call.
  *
- * @param peer where it came from
- * @param arrivedNanos when its bytes were read, by the ticker of the server's loops
- * @param peerName the name that the caller has {@linkplain io.tagbahn.net.TlsProvider#admit proved} to have; absent where the connection
- *     is plain
+ * @param peer the remote address
+ * @param arrivedNanos when its bytes were read, on the event loops' ticker
+ * @param peerName the caller's {@linkplain io.tagbahn.net.TlsProvider#admit authenticated} name; empty without TLS
  */
 public record RpcCall(SocketAddress peer, long arrivedNanos, Optional<String> peerName) {}

@@ -23,10 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client of one address, whose calls share its connections: many can be under way on each.
+ * A Thrift client for one address that multiplexes calls over its connections. Thread-safe.
  *
- * <p>Connects when there is something to send, and again when a connection was lost, after a random delay that grows
- * with each failure. Nothing is ever sent twice.
+ * <p>It connects on demand, and reconnects with exponential backoff and jitter. It never sends a call twice.
  */
 public final class RpcClient implements AutoCloseable {
 
@@ -67,17 +66,17 @@ public final class RpcClient implements AutoCloseable {
     }
 
     /**
-     * Makes a client; it connects with its first call.
+     * Creates a client that connects on its first call.
      *
-     * @param address resolved, or a host name that is looked up anew for each connection
-     * @param random for the delays before reconnecting; used under a lock
+     * @param address a resolved address, or a host name that is resolved for each connection
+     * @param random the source of reconnect jitter; used under a lock
      */
     public static RpcClient create(
             EventLoops loops, InetSocketAddress address, RpcClientConfig config, RandomGenerator random) {
         return new RpcClient(loops, address, config, Optional.empty(), random);
     }
 
-    /** Makes a client whose connections are encrypted where there is a {@code tls}. */
+    /** Creates a client that uses TLS if {@code tls} is present. */
     public static RpcClient create(
             EventLoops loops,
             InetSocketAddress address,
@@ -91,17 +90,17 @@ public final class RpcClient implements AutoCloseable {
         return address;
     }
 
-    /** Calls begun and not ended. */
+    /** Returns the number of unfinished calls. */
     public int callsPending() {
         return pending.get();
     }
 
-    /** Connections open now. */
+    /** Returns the number of open connections. */
     public int connectionsOpen() {
         return connectionsOpen.get();
     }
 
-    /** Answers that came after their call had ended, and were dropped. */
+    /** Returns the number of responses that were dropped because their call had already ended. */
     public long lateReplies() {
         return lateReplies.sum();
     }
@@ -109,15 +108,16 @@ public final class RpcClient implements AutoCloseable {
     /**
      * Starts a call.
      *
-     * <p>The stage completes with the result struct as it came, declared exceptions inside, or exceptionally with
-     * {@link Unreachable} where the call certainly was not sent, {@link io.tagbahn.model.OutcomeUnknown} where it was
-     * and no answer came in time or before the connection was lost, {@link Overloaded} where as many calls are pending
-     * as are allowed, {@link io.tagbahn.model.RegistryFault} where the other side answered with an application
-     * exception or with what can't be read. It completes on an event loop: what follows must not block. Cancelling the
-     * future drops the answer.
+     * <p>The stage completes with the result struct, which may contain a declared exception. It fails with
+     * {@link Unreachable} if the call was not sent, with {@link io.tagbahn.model.OutcomeUnknown} if it was sent but
+     * timed out or lost its connection, with {@link Overloaded} if too many calls are pending, and with
+     * {@link io.tagbahn.model.RegistryFault} if the response is an application exception or cannot be decoded.
      *
-     * @param arguments not to be changed any more
-     * @param deadline how long the caller waits, a day at the most; where nothing is left of it, the call is not sent
+     * <p>The stage completes on an event loop, so continuations must not block. Cancelling the future discards the
+     * response.
+     *
+     * @param arguments the arguments struct, which must not be modified afterwards
+     * @param deadline how long to wait, at most one day; if it is zero or negative, the call is not sent
      */
     public <A extends TBase<?, ?>, R extends TBase<?, ?>> CompletionStage<R> call(
             String method, A arguments, Supplier<R> newResult, Duration deadline) {
@@ -125,7 +125,7 @@ public final class RpcClient implements AutoCloseable {
             return CompletableFuture.failedFuture(new Unreachable("client of " + address + " is closed"));
         }
         if (deadline.compareTo(DEADLINE_MAX) > 0) {
-            throw new IllegalArgumentException("deadline " + deadline + " > " + DEADLINE_MAX);
+            throw new IllegalArgumentException("deadline must be at most " + DEADLINE_MAX + ", got " + deadline);
         }
         if (deadline.isNegative() || deadline.isZero()) {
             return CompletableFuture.failedFuture(new Unreachable("no time left for " + method));
@@ -164,7 +164,7 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
-    /** Ends the calls that are pending, and the connections. Does not wait where it is called on an event loop. */
+    /** Fails all pending calls and closes the connections. Waits for that unless called on an event loop. */
     @Override
     public void close() {
         closed = true;

@@ -5,21 +5,21 @@ import io.tagbahn.rpc.codec.MessageLimits;
 import java.time.Duration;
 
 /**
- * How a client connects, and what it allows.
+ * Connection settings and limits of an {@link RpcClient}.
  *
- * @param connections how many are opened to the address; calls take turns
- * @param connectTimeout for one attempt to connect
- * @param reconnectDelayMin bound of the random delay after the first failed attempt; it doubles with each further one
- * @param reconnectDelayMax bound of the random delay after many
- * @param whileDisconnected what becomes of calls when there is no connection
- * @param callsPendingMax calls begun and not ended; more are refused
- * @param frameBytesMax bytes of one message, in or out
- * @param stringBytesMax bytes of one string or binary value that comes in
- * @param containerEntriesMax entries of all lists, sets and maps of one message that comes in
- * @param depthMax structs and containers inside each other in one message that comes in
- * @param outboundBytesMax requests that a connection has not taken yet; above it, calls wait
- * @param compact whether messages are in the compact protocol, or else binary
- * @param framed whether messages are in frames
+ * @param connections number of connections, used round-robin
+ * @param connectTimeout timeout of one connection attempt
+ * @param reconnectDelayMin upper bound of the random delay after the first failed attempt; doubles with each failure
+ * @param reconnectDelayMax cap on that bound
+ * @param whileDisconnected how calls behave while there is no connection
+ * @param callsPendingMax maximum number of unfinished calls; more are rejected
+ * @param frameBytesMax maximum size of a message, in or out
+ * @param stringBytesMax maximum size of an incoming string or binary value
+ * @param containerEntriesMax maximum total entries of the lists, sets and maps in an incoming message
+ * @param depthMax maximum nesting of structs and containers in an incoming message
+ * @param outboundBytesMax unsent bytes per connection above which calls wait
+ * @param compact true for the compact protocol, false for binary
+ * @param framed whether to use the framed transport
  */
 public record RpcClientConfig(
         int connections,
@@ -36,11 +36,11 @@ public record RpcClientConfig(
         boolean compact,
         boolean framed) {
 
-    /** What becomes of calls when there is no connection. */
+    /** How calls behave while there is no connection. */
     public enum WhileDisconnected {
-        /** They wait for one until their deadline. */
+        /** Calls wait for a connection until their deadline. */
         WAIT,
-        /** They wait for an attempt that is under way, and fail with it; between attempts they fail at once. */
+        /** Calls wait for a running connection attempt and fail with it. Between attempts they fail immediately. */
         FAIL
     }
 
@@ -50,8 +50,8 @@ public record RpcClientConfig(
         RpcLimits.check("reconnectDelayMin", reconnectDelayMin);
         RpcLimits.check("reconnectDelayMax", reconnectDelayMax);
         if (reconnectDelayMin.compareTo(reconnectDelayMax) > 0) {
-            throw new IllegalArgumentException(
-                    "reconnectDelayMin " + reconnectDelayMin + " > reconnectDelayMax " + reconnectDelayMax);
+            throw new IllegalArgumentException("reconnectDelayMin must be at most reconnectDelayMax ("
+                    + reconnectDelayMax + "), got " + reconnectDelayMin);
         }
         RpcLimits.check("callsPendingMax", callsPendingMax, 1, 1 << 24);
         RpcLimits.check("frameBytesMax", frameBytesMax, 64, RpcLimits.FRAME_BYTES_MAX);

@@ -5,22 +5,21 @@ import io.tagbahn.rpc.codec.MessageLimits;
 import java.time.Duration;
 
 /**
- * What a server allows. All are checked before memory is spent.
+ * The limits of an {@link RpcServer}. Each is checked before memory is allocated.
  *
- * @param frameBytesMax bytes of one message, in or out
- * @param stringBytesMax bytes of one string or binary value that comes in
- * @param containerEntriesMax entries of all lists, sets and maps of one message that comes in
- * @param depthMax structs and containers inside each other in one message; the arguments are the first
- * @param connectionsMax connections open at once; more are closed as they come
- * @param callsInFlightPerConnectionMax calls begun and not answered; at it, the connection is not read
- * @param callsInFlightMax the same over all connections; at it, connections wait their turn to be read
- * @param inboundBytesMax memory for messages that are not yet whole, over all connections; a connection that would
- *     pass it is closed
- * @param outboundBytesMax answers that one connection has not taken yet; above it, the connection is not read
- * @param firstFrameTimeout from the connection to its first bytes that tell the protocol, and then for the rest of
- *     the first message
- * @param stalledFrameTimeout how long a message on its way, or a reader of answers, may make no headway
- * @param idleTimeout how long a connection with no call in flight is kept
+ * @param frameBytesMax maximum size of a message, in or out
+ * @param stringBytesMax maximum size of an incoming string or binary value
+ * @param containerEntriesMax maximum total entries of the lists, sets and maps in an incoming message
+ * @param depthMax maximum nesting of structs and containers; the arguments struct is level 1
+ * @param connectionsMax maximum number of open connections; more are closed on accept
+ * @param callsInFlightPerConnectionMax unfinished calls at which the server stops reading a connection
+ * @param callsInFlightMax the same limit over all connections, which then take turns
+ * @param inboundBytesMax total memory for partly received messages; a connection that exceeds it is closed
+ * @param outboundBytesMax unsent response bytes above which the server stops reading a connection
+ * @param firstFrameTimeout time allowed for the bytes that identify the protocol, and again for the rest of the first
+ *     message
+ * @param stalledFrameTimeout how long a partly received message, or a peer reading responses, may make no progress
+ * @param idleTimeout how long a connection without calls in flight stays open
  */
 public record RpcLimits(
         int frameBytesMax,
@@ -36,7 +35,7 @@ public record RpcLimits(
         Duration stalledFrameTimeout,
         Duration idleTimeout) {
 
-    /** Largest frame that can be allowed: the first bytes of TLS or HTTP, read as a length, are above it. */
+    /** Upper bound of the frame limit. The first bytes of TLS or HTTP, read as a frame length, exceed it. */
     public static final int FRAME_BYTES_MAX = 256 << 20;
 
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
@@ -89,13 +88,13 @@ public record RpcLimits(
 
     public static void check(String name, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " " + value + "; " + min + ".." + max + " are allowed");
+            throw new IllegalArgumentException(name + " must be between " + min + " and " + max + ", got " + value);
         }
     }
 
     static void check(String name, Duration value) {
         if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(TIMEOUT_MAX) > 0) {
-            throw new IllegalArgumentException(name + " " + value + "; 1 ms to " + TIMEOUT_MAX + " are allowed");
+            throw new IllegalArgumentException(name + " must be between 1 ms and " + TIMEOUT_MAX + ", got " + value);
         }
     }
 

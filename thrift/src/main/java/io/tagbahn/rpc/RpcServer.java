@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Thrift server: framed and unframed, binary and compact, whatever each connection begins with.
+ * A Thrift server that detects, per connection, framed or unframed transport and binary or compact protocol.
  *
- * <p>Stock clients work as they are, one call at a time or pipelined. Limits and time-outs are those of
- * {@link RpcLimits}; what happens at each is counted in {@link #stats()}.
+ * <p>Stock Thrift clients work unchanged, with or without pipelining. {@link RpcLimits} sets the limits and timeouts,
+ * and {@link #stats()} counts how often they are hit.
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RpcServer implements AutoCloseable {
 
@@ -50,7 +50,7 @@ public final class RpcServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(connections.gate())
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                // One that sends without end holds the others of its loop up no longer than a buffer takes.
+                // One read per loop iteration, so that a busy sender cannot starve the loop's other connections.
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
@@ -78,19 +78,19 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves.
+     * Binds the address and starts serving.
      *
-     * @param bind port 0 takes a free one
-     * @throws UncheckedIOException if the address can't be bound
+     * @param bind the address; port 0 picks a free port
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits) {
         return start(loops, bind, service, limits, AdmissionHook.open());
     }
 
     /**
-     * Binds and serves the calls that a gate lets in.
+     * Starts a server with admission control.
      *
-     * @throws UncheckedIOException if the address can't be bound
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(
             EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, AdmissionHook gate) {
@@ -98,10 +98,10 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves the calls that a gate lets in.
+     * Starts a server with admission control and optional TLS.
      *
-     * @param tls of encrypted connections, which are the only ones then; absent where they are plain
-     * @throws UncheckedIOException if the address can't be bound
+     * @param tls if present, all connections must use TLS
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(
             EventLoops loops,
@@ -114,9 +114,9 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Binds and serves encrypted connections only; a handshake takes as long as a first frame may at most.
+     * Starts a TLS-only server. The first-frame timeout also limits the handshake.
      *
-     * @throws UncheckedIOException if the address can't be bound
+     * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(
             EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, TlsProvider tls) {
@@ -124,7 +124,7 @@ public final class RpcServer implements AutoCloseable {
                 loops, bind, new ServerShared(service, limits, Optional.of(tls), AdmissionHook.open(), loops));
     }
 
-    /** The address that is bound. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) acceptor.localAddress();
     }
@@ -149,7 +149,9 @@ public final class RpcServer implements AutoCloseable {
         close(OpenConnections.CLOSE_BOUND);
     }
 
-    /** Stops accepting, lets the calls in flight finish within the bound, closes. Not to be called on a loop. */
+    /**
+     * Stops accepting, waits up to {@code drain} for calls in flight, then closes. Must not be called on an event loop.
+     */
     public void close(Duration drain) {
         connections.close(acceptor, drain);
         sweep.cancel(false);
@@ -177,7 +179,7 @@ public final class RpcServer implements AutoCloseable {
             shared.logClose(
                     CloseReason.CONNECTION_LIMIT,
                     channel.remoteAddress(),
-                    shared.limits.connectionsMax() + " are open");
+                    shared.limits.connectionsMax() + " connections are open");
         }
 
         @Override

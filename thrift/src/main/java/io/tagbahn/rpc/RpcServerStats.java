@@ -4,19 +4,19 @@ package io.tagbahn.rpc;
 import java.util.Map;
 
 /**
- * What a server has counted since it started.
+ * A snapshot of a Thrift server's counters. Totals count from the server's start.
  *
- * @param connectionsOpen open now
- * @param connectionsAccepted in all, without those refused
- * @param callsInFlight begun and not answered, now
- * @param calls in all
- * @param protocolErrors calls answered with PROTOCOL_ERROR
- * @param unknownMethods calls of methods that don't exist
- * @param handlerFailures calls answered with INTERNAL_ERROR
- * @param repliesTooLong answers that passed the frame limit
- * @param bytesIn read from connections
- * @param bytesOut written to connections
- * @param closes connections ended, by reason
+ * @param connectionsOpen connections currently open
+ * @param connectionsAccepted total connections accepted, excluding those over the limit
+ * @param callsInFlight calls currently in progress
+ * @param calls total calls
+ * @param protocolErrors calls that failed with PROTOCOL_ERROR
+ * @param unknownMethods calls to unknown methods
+ * @param handlerFailures calls that failed with INTERNAL_ERROR
+ * @param repliesTooLong responses that exceeded the frame limit
+ * @param bytesIn total bytes read
+ * @param bytesOut total bytes written
+ * @param closes closed connections, by reason
  */
 public record RpcServerStats(
         int connectionsOpen,
@@ -35,7 +35,7 @@ public record RpcServerStats(
         closes = Map.copyOf(closes);
     }
 
-    /** Connections ended for a reason. */
+    /** Returns the number of connections closed for a reason. */
     public long closes(CloseReason reason) {
         return closes.getOrDefault(reason, 0L);
     }

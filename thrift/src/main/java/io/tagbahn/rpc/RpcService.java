@@ -12,7 +12,12 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that a server answers, by name. Immutable. */
+/**
+ * The methods that a server implements, by name. Immutable.
+ *
+ * <p>Handlers take the generated {@code *_args} struct and return the {@code *_result} struct. This avoids reflection
+ * per call, and allows asynchronous responses without libthrift's callbacks.
+ */
 public final class RpcService {
 
     private final Map<String, Method<?, ?>> methods;
@@ -25,15 +30,14 @@ public final class RpcService {
         return new Builder();
     }
 
-    /** Names of the methods. */
     public Set<String> methodNames() {
         return methods.keySet();
     }
 
     /**
-     * The same methods, of whose calls somebody is told when they end.
+     * Returns a copy that notifies a listener when each call ends.
      *
-     * @param listeners makes one for each method, by its name
+     * @param listeners creates a listener for each method name
      */
     public RpcService observed(Function<String, CallListener> listeners) {
         Map<String, Method<?, ?>> observed = new HashMap<>();
@@ -42,9 +46,9 @@ public final class RpcService {
     }
 
     /**
-     * The same methods, each of whose calls is begun by somebody who may do something before and after.
+     * Returns a copy that starts each call through an interceptor.
      *
-     * @param beginners makes one for each method, by its name
+     * @param beginners creates an interceptor for each method name
      */
     public RpcService begunBy(Function<String, CallBeginner> beginners) {
         Map<String, Method<?, ?>> begun = new HashMap<>();
@@ -52,25 +56,25 @@ public final class RpcService {
         return new RpcService(Map.copyOf(begun));
     }
 
-    /** Begins calls. */
+    /** Wraps the start of a call. */
     @FunctionalInterface
     public interface CallBeginner {
         /**
-         * Begins a call, on the thread on which it is to be begun.
+         * Starts the call on the current thread.
          *
-         * @param arguments of the call; not to be changed
-         * @return what the call answers
+         * @param arguments the call's arguments, which must not be modified
+         * @return the call's result
          */
         <R extends TBase<?, ?>> CompletionStage<R> begin(TBase<?, ?> arguments, Supplier<CompletionStage<R>> call);
     }
 
-    /** Hears of the end of calls. */
+    /** Observes the end of calls. */
     @FunctionalInterface
     public interface CallListener {
         /**
-         * A call has ended. Runs where it ended and must not block.
+         * Called on the thread that completed the call. Must not block.
          *
-         * @param result absent where it failed without a declared error; not to be changed
+         * @param result the result struct, which must not be modified; null if the call failed with an undeclared error
          */
         void ended(@Nullable TBase<?, ?> result, RpcCall call);
     }
@@ -81,19 +85,19 @@ public final class RpcService {
     }
 
     /**
-     * The code behind a method.
+     * The implementation of a method.
      *
-     * @param <A> the generated struct of its arguments
-     * @param <R> the generated struct of its result
+     * @param <A> the generated arguments struct
+     * @param <R> the generated result struct
      */
     @FunctionalInterface
     public interface Handler<A, R> {
         /**
          * Starts a call. Runs on an event loop and must not block.
          *
-         * <p>The stage completes with the result struct, which holds the value or one of the declared exceptions, and
-         * must not be changed any more. It may complete on any thread. Where it completes exceptionally, or this
-         * throws, the caller gets an INTERNAL_ERROR without details. The result of a oneway call is dropped.
+         * <p>The stage may complete on any thread. Its result struct contains the value or a declared exception, and
+         * must not be modified afterwards. If the stage fails or this method throws, the caller receives an
+         * INTERNAL_ERROR without details. The result of a oneway call is discarded.
          */
         CompletionStage<R> handle(A arguments, RpcCall call);
     }
@@ -117,7 +121,7 @@ public final class RpcService {
                     listener.ended(null, call);
                     throw e;
                 }
-                // Most calls are answered at once: they are spared what it takes to wait.
+                // Fast path: most calls complete immediately and need no callback.
                 if (answer instanceof CompletableFuture<R> future
                         && future.isDone()
                         && !future.isCompletedExceptionally()) {
@@ -140,17 +144,17 @@ public final class RpcService {
         /**
          * Adds a method, for example {@code method("status", Discovery.status_args::new, (arguments, call) -> ...)}.
          *
-         * @throws IllegalArgumentException if the name is taken, or not 1..255 ASCII characters
+         * @throws IllegalArgumentException if the name is taken or is not 1 to 255 printable ASCII characters
          */
         public <A extends TBase<?, ?>, R extends TBase<?, ?>> Builder method(
                 String name, Supplier<A> newArguments, Handler<A, R> handler) {
             if (name.isEmpty()
                     || name.length() > MethodNames.BYTES_MAX
                     || name.chars().anyMatch(c -> c <= ' ' || c >= 0x7F)) {
-                throw new IllegalArgumentException("method name '" + name + "'");
+                throw new IllegalArgumentException("invalid method name '" + name + "'");
             }
             if (methods.putIfAbsent(name, new Method<>(name, newArguments, handler)) != null) {
-                throw new IllegalArgumentException("method " + name + " twice");
+                throw new IllegalArgumentException("duplicate method " + name);
             }
             return this;
         }
@@ -163,7 +167,7 @@ public final class RpcService {
         public Builder all(RpcService other) {
             other.methods.forEach((name, method) -> {
                 if (methods.putIfAbsent(name, method) != null) {
-                    throw new IllegalArgumentException("method " + name + " twice");
+                    throw new IllegalArgumentException("duplicate method " + name);
                 }
             });
             return this;

@@ -30,19 +30,22 @@ import org.apache.thrift.protocol.TMessageType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a server: messages in, calls, answers out.
+ * One server connection: decodes requests, starts calls and writes responses.
  *
- * <p>Calls run side by side and are answered as they complete; only where a sequence id repeats among the calls in
- * flight are its answers kept in order, since a client that numbers its calls like that matches answers by order. A
- * connection that has as many calls in flight as are allowed, or does not take its answers, is not read from until
- * that is over: nothing is queued for it. Everything runs on the event loop of the channel, except that results may
- * come in from other threads.
+ * <p>Calls run concurrently and responses are sent as they complete. If a sequence id repeats among the calls in
+ * flight, its responses are sent in request order; otherwise a stock client that always sends 0 would take the wrong
+ * response without noticing.
+ *
+ * <p>Back-pressure: at the limit on calls in flight, or if the peer does not read its responses, the connection is not
+ * read and nothing is queued. Typed rejections are left to the service, which knows the method.
+ *
+ * <p>Confined to the channel's event loop, except that results may arrive from other threads.
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ServerConnection extends ChannelInboundHandlerAdapter {
 
-    /** Less than this in a receive buffer is not counted as memory for messages on their way. */
+    /** Partial messages up to this size fit in a receive buffer and do not count toward the inbound memory limit. */
     private static final int UNCOUNTED_BYTES = 1 << 16;
 
     private final ServerShared shared;
@@ -58,7 +61,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private int callsInFlight;
     private boolean reading;
     private boolean serving;
-    /** Whether the call before, of those that are being served in a row, was refused. */
+    /** True if the previous call of this batch was shed. */
     private boolean refusing;
 
     private long begunNanos;
@@ -68,7 +71,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private boolean closed;
     private long heldBytes;
 
-    /** Whether the other side is known to be one that is spoken with: at once where connections are plain. */
+    /** True once the peer is authenticated, and from the start without TLS. */
     private boolean admitted;
 
     private Optional<String> peerName = Optional.empty();
@@ -109,7 +112,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         close(Handshakes.reason(failure), Handshakes.told(failure));
     }
 
-    // ------------------------------------------------------------ in
+    // ------------------------------------------------------------ requests
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -133,7 +136,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         flush();
     }
 
-    /** Begins the calls that are there, as far as the limits allow. */
+    /** Starts buffered calls as far as the limits allow. */
     private void serve() {
         if (serving) {
             return;
@@ -192,7 +195,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void accountMemory() {
-        // What a receive buffer holds anyway is not counted.
         long held = cutter.partialBytes() > UNCOUNTED_BYTES ? cutter.heldBytes() : 0;
         long change = held - heldBytes;
         if (change == 0) {
@@ -202,7 +204,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (shared.counters.inboundBytes.addAndGet(change) > shared.limits.inboundBytesMax() && change > 0) {
             close(
                     CloseReason.INBOUND_LIMIT,
-                    "messages on their way hold more than " + shared.limits.inboundBytesMax() + " bytes");
+                    "partly received messages use more than " + shared.limits.inboundBytesMax() + " bytes");
         }
     }
 
@@ -210,7 +212,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         BufferProtocol protocol = shared.protocol(form().compact());
         protocol.readFrom(message);
         CallInFlight call = readHead(protocol);
-        // A look at the clock would be a tenth of a refusal, and a buffer full of them is over within a millisecond.
+        // Reading the clock is a tenth of the cost of shedding a call, and shedding a whole buffer takes under a
+        // millisecond.
         begunNanos = refusing ? begunNanos : shared.nanoTicker.getAsLong();
         call.begunNanos = begunNanos;
         shared.counters.calls.increment();
@@ -222,7 +225,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         RpcService.Method<?, ?> method = shared.service.method(call.method);
         if (method == null) {
             shared.counters.unknownMethods.increment();
-            finish(call, new TApplicationException(TApplicationException.UNKNOWN_METHOD, "no method " + call.method));
+            finish(
+                    call,
+                    new TApplicationException(TApplicationException.UNKNOWN_METHOD, "unknown method " + call.method));
         } else {
             invoke(method, call, protocol);
         }
@@ -242,7 +247,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             if (head.type == TMessageType.CALL || head.type == TMessageType.ONEWAY) {
                 return new CallInFlight(head.name, head.seqid, head.type == TMessageType.ONEWAY);
             }
-            throw broken("message of type " + head.type);
+            throw broken("unexpected message type " + head.type);
         } catch (TException e) {
             throw broken(String.valueOf(e.getMessage()));
         }
@@ -261,7 +266,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             arguments.read(protocol);
             protocol.checkEnd("arguments");
         } catch (TException | RuntimeException e) {
-            // Generated code throws unchecked exceptions too where bytes make no sense.
+            // Generated code also throws unchecked exceptions on malformed input.
             shared.counters.protocolErrors.increment();
             finish(
                     call,
@@ -269,7 +274,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                             TApplicationException.PROTOCOL_ERROR, call.method + ": " + withoutStruct(e)));
             return;
         } catch (Error e) {
-            fail(call, e); // for want of memory, perhaps: the call must not stay open for that
+            fail(call, e); // possibly out of memory; the call must still end
             return;
         } finally {
             protocol.done();
@@ -291,16 +296,19 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         stage.whenComplete((result, failure) -> complete(call, result, failure));
     }
 
-    /** Generated code adds the whole struct that lacks a field, and with it the caller's token: that ends in logs. */
+    /**
+     * Strips the struct dump that generated code appends for a missing field. It would leak the caller's token into
+     * logs.
+     */
     private static String withoutStruct(Exception failure) {
         String message = String.valueOf(failure.getMessage());
         int struct = message.indexOf(" Struct:");
         return struct < 0 ? message : message.substring(0, struct);
     }
 
-    // ------------------------------------------------------------ answers
+    // ------------------------------------------------------------ responses
 
-    /** Takes the result of a call; runs on any thread. */
+    /** Accepts the result of a call. May run on any thread. */
     private void complete(CallInFlight call, @Nullable TSerializable result, @Nullable Throwable failure) {
         if (result == null) {
             call.reply = failure(call, failure == null ? new NullPointerException("no result") : failure);
@@ -349,7 +357,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return new TApplicationException(TApplicationException.INTERNAL_ERROR, call.method + " failed");
     }
 
-    /** Answers a call that was begun just now. */
+    /** Responds to a call that completed immediately. */
     private void finish(CallInFlight call, TSerializable reply) {
         callEnded(call);
         if (!closed) {
@@ -378,7 +386,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         closeIfDrained();
     }
 
-    /** Flushes at the end of what is read now, or else of what is on the loop now. */
+    /** Flushes after the current read, or else after the tasks already queued on the loop. */
     private void flushLater() {
         if (!reading && !flushScheduled && !batch.isEmpty()) {
             flushScheduled = true;
@@ -407,9 +415,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // ------------------------------------------------------------ end
+    // ------------------------------------------------------------ closing
 
-    /** Refuses a stream that makes no sense, with an answer where the call is known. */
+    /** Closes a connection with an invalid stream, first sending an error response if the call's header is readable. */
     private void refuse(BrokenStream broken) {
         ByteBuf rest = cutter.rest();
         if (broken.reason() == CloseReason.PROTOCOL_ERROR && cutter.brokeBehindHead() && rest != null) {
@@ -425,7 +433,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                             form());
                 }
             } catch (TException e) {
-                // The head is as bad as the rest: nobody to answer.
+                // The header is invalid too, so there is no call to respond to.
                 shared.logClose(broken.reason(), peer(), String.valueOf(e.getMessage()));
             } finally {
                 protocol.done();
@@ -434,7 +442,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         close(broken.reason(), String.valueOf(broken.getMessage()));
     }
 
-    /** Closes, once what has been answered is written. */
+    /** Closes the connection after writing the responses that are ready. */
     void close(CloseReason reason, String why) {
         if (closed || closeReason != null) {
             return;
@@ -451,7 +459,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Takes no more calls, and closes when those in flight are answered. */
+    /** Stops starting calls, and closes once the calls in flight have been answered. */
     void drain() {
         draining = true;
         updateReading();
@@ -465,7 +473,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes a connection whose time is over. */
+    /** Closes the connection if one of its timeouts has expired. */
     void checkTime(long nowNanos) {
         if (closed || closeReason != null) {
             if (!closed && clock.closingSince(nowNanos)) {
@@ -481,7 +489,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 channel.isWritable(),
                 channel.bytesBeforeWritable());
         if (due != null) {
-            close(due, "no headway in time");
+            close(due, "timed out");
         }
     }
 
@@ -507,7 +515,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!(cause instanceof java.io.IOException)) {
-            shared.logFailure("connection of " + peer(), cause);
+            shared.logFailure("connection from " + peer(), cause);
         }
         if (closeReason == null) {
             closeReason = CloseReason.NETWORK_ERROR;
@@ -527,7 +535,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         try {
             channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
-            // The loops have been stopped, and the connection with them.
+            // The event loops have stopped, which closed the connection.
             shared.logClose(CloseReason.SERVER_CLOSED, peer(), "event loops stopped");
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the connections of one server have in common. */
+/** State shared by all connections of one server. */
 final class ServerShared {
 
     private static final Logger log = LoggerFactory.getLogger(RpcServer.class);
@@ -30,13 +30,13 @@ final class ServerShared {
     final EventLoops loops;
     final LongSupplier nanoTicker;
 
-    /** Of encrypted connections; absent where they are plain. */
+    /** Empty for a plaintext server. */
     final Optional<TlsProvider> tls;
 
     final CallPermits permits;
     final ServerCounters counters = new ServerCounters();
 
-    /** Protocols keep no state between messages: the connections of a loop share them. */
+    /** Protocols keep no state between messages, so the connections of a loop share them. */
     private final FastThreadLocal<BufferProtocol> binary = new FastThreadLocal<>() {
         @Override
         protected BufferProtocol initialValue() {
@@ -51,7 +51,7 @@ final class ServerShared {
         }
     };
 
-    /** Only asked for on a loop, which is then the one whose thread it is. */
+    /** One per event loop; accessed only on that loop's thread. */
     private final FastThreadLocal<AdmissionHook.@Nullable Door> doors = new FastThreadLocal<>();
 
     private final Map<CloseReason, RateLimitedLog> closeLogs = new EnumMap<>(CloseReason.class);
@@ -77,7 +77,7 @@ final class ServerShared {
         return compactForm ? compact.get() : binary.get();
     }
 
-    /** The door of the loop, on whose thread this runs. */
+    /** Returns the admission state of the given loop. Must be called on that loop. */
     AdmissionHook.Door door(EventLoop loop) {
         AdmissionHook.Door door = doors.get();
         if (door == null) {
@@ -87,7 +87,7 @@ final class ServerShared {
         return door;
     }
 
-    /** Says that a connection was closed, once a second for each reason. */
+    /** Logs a closed connection, at most once per second and reason. */
     void logClose(CloseReason reason, Object peer, String why) {
         RateLimitedLog budget = closeLogs.get(reason);
         long suppressed = budget == null ? -1 : budget.take();
@@ -96,7 +96,7 @@ final class ServerShared {
         }
     }
 
-    /** Says that a handler failed, once a second. */
+    /** Logs a failure, at most once per second. */
     void logFailure(String method, Throwable failure) {
         long suppressed = failureLog.take();
         if (suppressed >= 0) {

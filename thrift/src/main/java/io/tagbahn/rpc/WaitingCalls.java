@@ -3,7 +3,7 @@ package io.tagbahn.rpc;
 
 import org.jspecify.annotations.Nullable;
 
-/** The calls of a connection that wait to be written, in order; one that gives up leaves from the middle at no cost. */
+/** The calls that wait to be written to a connection, as an intrusive FIFO list with constant-time removal. */
 final class WaitingCalls {
 
     private @Nullable PendingCall<?> first;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-/** How messages are written on a connection: in frames or one after the other, in which protocol. */
+/** The transport (framed or unframed) and protocol (binary or compact) of a connection. */
 public enum WireForm {
     FRAMED_BINARY(true, false),
     FRAMED_COMPACT(true, true),

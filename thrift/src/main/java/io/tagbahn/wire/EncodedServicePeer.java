@@ -8,10 +8,10 @@ import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TProtocol;
 
 /**
- * A peer that answers are made of: it can be written, as often as it is asked for, and nothing else. Its fields are not
- * set; the bytes are kept in place of them, which takes less room and a tenth of the time.
+ * A write-only {@link ServicePeer} for responses. It leaves the generated fields unset and caches the encoded bytes
+ * instead, which takes less memory and a tenth of the time to write.
  */
-@SuppressWarnings("HidingField") // that of the generated class stays unset
+@SuppressWarnings("HidingField") // the generated class's field stays unset
 public final class EncodedServicePeer extends ServicePeer {
 
     private static final long serialVersionUID = 1L;

@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Tokens on the wire. */
+/** Maps tokens to and from their Thrift types. */
 public final class WireAccess {
 
     private WireAccess() {}
 
-    /** @throws InvalidArgument naming the field */
+    /** @throws InvalidArgument if a field is invalid */
     public static TokenRequest fromWire(TokenQuery wire) {
         return new TokenRequest(
                 scopes(wire.getScopes()),
@@ -112,7 +112,7 @@ public final class WireAccess {
         Set<Scope> scopes = EnumSet.noneOf(Scope.class);
         for (io.tagbahn.thrift.Scope scope : wire) {
             if (scope == null) {
-                throw new InvalidArgument("scopes", "holds one that this version doesn't know");
+                throw new InvalidArgument("scopes", "contains a scope that this version does not know");
             }
             scopes.add(
                     switch (scope) {

@@ -8,12 +8,12 @@ import io.tagbahn.thrift.CheckKind;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** {@link HealthCheck} on the wire. */
+/** Maps {@link HealthCheck} to and from its Thrift type. */
 final class WireCheck {
 
     private WireCheck() {}
 
-    /** @throws InvalidArgument with a field below {@code check} */
+    /** @throws InvalidArgument with a field under {@code check} */
     static HealthCheck fromWire(io.tagbahn.thrift.HealthCheck wire) {
         try {
             Duration interval = wire.isSetIntervalMillis()
@@ -37,7 +37,7 @@ final class WireCheck {
     private static HealthProbe probe(io.tagbahn.thrift.HealthCheck wire) {
         CheckKind kind = wire.getKind();
         if (kind == null) {
-            throw new InvalidArgument("kind", "missing, or none of TCP, HTTP and GRPC");
+            throw new InvalidArgument("kind", "must be one of TCP, HTTP, GRPC");
         }
         return switch (kind) {
             case TCP -> new HealthProbe.Tcp();

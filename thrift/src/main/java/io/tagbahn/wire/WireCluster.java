@@ -12,7 +12,7 @@ import io.tagbahn.thrift.MemberInfo;
 import java.time.Duration;
 import java.util.OptionalDouble;
 
-/** What nodes say of themselves and of each other, on the wire. */
+/** Maps members and node status to and from their Thrift types. */
 public final class WireCluster {
 
     private WireCluster() {}
@@ -27,7 +27,7 @@ public final class WireCluster {
         return wire;
     }
 
-    /** @throws RegistryFault where the registry's answer is not valid */
+    /** @throws RegistryFault if the response is invalid */
     public static Member fromWire(MemberInfo wire) {
         try {
             return new Member(
@@ -38,7 +38,7 @@ public final class WireCluster {
                     WireInstance.fromWire(wire.getLocality()),
                     wire.isSetRingShare() ? OptionalDouble.of(wire.getRingShare()) : OptionalDouble.empty());
         } catch (InvalidArgument e) {
-            throw new RegistryFault("the registry sent a member that is not valid: " + e.getMessage());
+            throw new RegistryFault("the registry sent an invalid member: " + e.getMessage());
         }
     }
 

@@ -11,15 +11,15 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
-/** {@link CallContext} on the wire. */
+/** Maps {@link CallContext} to and from its Thrift type. */
 public final class WireContext {
 
-    /** No struct that holds a context has fields beyond. */
+    /** The highest field id of any struct that contains a context. */
     private static final int FIELD_IDS_MAX = 32;
 
     private WireContext() {}
 
-    /** @throws InvalidArgument with a field below {@code context} */
+    /** @throws InvalidArgument with a field under {@code context} */
     public static CallContext fromWire(io.tagbahn.thrift.@Nullable CallContext wire) {
         if (wire == null) {
             return CallContext.NONE;
@@ -39,7 +39,7 @@ public final class WireContext {
         }
     }
 
-    /** The trace parent in the arguments of a call, of the public API or between nodes, wherever it stands there. */
+    /** Finds the trace parent at any depth in the arguments of a public or node-to-node call. */
     public static Optional<String> traceParent(TBase<?, ?> arguments) {
         if (arguments instanceof io.tagbahn.thrift.CallContext context) {
             return Optional.ofNullable(context.getTraceParent());

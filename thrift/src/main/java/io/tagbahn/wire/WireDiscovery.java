@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The answers of discovery as a client reads them from the wire, and pages of names both ways. */
+/** Maps discovery results and pages of names to and from their Thrift types. */
 public final class WireDiscovery {
 
     private WireDiscovery() {}

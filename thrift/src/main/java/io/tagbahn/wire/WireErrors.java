@@ -26,10 +26,11 @@ import org.apache.thrift.meta_data.StructMetaData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed errors on the wire, and their place in the generated {@code *_result} structs.
+ * Maps typed errors to and from the generated {@code *_result} structs.
  *
- * <p>Each method of the IDL declares the errors that it may throw; the generated result has a field for each. The
- * field is found once for each pair of types and kept.
+ * <p>A result struct has one field for each exception that its method declares. The field is looked up once per pair of
+ * types and cached. Java 17 has no pattern switch, so the mapping is a chain of {@code instanceof}; a test covers every
+ * subtype.
  */
 public final class WireErrors {
 
@@ -41,10 +42,10 @@ public final class WireErrors {
     private WireErrors() {}
 
     /**
-     * Puts an error into the result of a method.
+     * Stores an error in a method's result.
      *
      * @param result an empty generated {@code *_result}
-     * @return the same result, holding the error; absent where the method does not declare this kind of error
+     * @return the same result with the error set, or empty if the method does not declare this error
      */
     public static <F extends TFieldIdEnum, R extends TBase<R, F>> Optional<R> fail(R result, RegistryException error) {
         Optional<TException> wire = toWire(error);
@@ -60,7 +61,7 @@ public final class WireErrors {
         return Optional.of(result);
     }
 
-    /** The error that the result of a method holds; absent where the call succeeded. */
+    /** Returns the error in a method's result, or empty if the call succeeded. */
     public static <F extends TFieldIdEnum, R extends TBase<R, F>> Optional<RegistryException> error(
             TBase<R, F> result) {
         F success = result.fieldForId(0);
@@ -91,7 +92,7 @@ public final class WireErrors {
         return FieldMetaData.getStructMetaDataMap((Class) result);
     }
 
-    /** Absent for what only a client can know, and for what the IDL has no words for. */
+    /** Returns empty for client-side errors and errors that the IDL does not declare. */
     private static Optional<TException> toWire(RegistryException error) {
         String message = Objects.requireNonNullElse(error.getMessage(), "");
         if (error instanceof InvalidArgument e) {
@@ -138,7 +139,7 @@ public final class WireErrors {
         } else if (error instanceof io.tagbahn.thrift.Unauthorized e) {
             return new Unauthorized(fromWire(e.getDenial()), message);
         }
-        return new RegistryFault("the registry sent an error of an unknown kind: " + error);
+        return new RegistryFault("the registry sent an unknown error type: " + error);
     }
 
     private static Optional<Duration> millis(boolean present, long millis) {

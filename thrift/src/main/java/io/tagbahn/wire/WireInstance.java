@@ -20,16 +20,16 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Instance} on the wire, by itself and as a peer that discovery hands out. */
+/** Maps {@link Instance} to and from its Thrift types, including the {@link ServicePeer} of discovery results. */
 public final class WireInstance {
 
     private WireInstance() {}
 
     /**
-     * Reads an instance as a caller sent it; one without an id gets {@code serviceName/host:port}.
+     * Converts an instance sent by a caller. A missing id defaults to {@code serviceName/host:port}.
      *
-     * @throws InvalidArgument with a field below {@code instance}
-     * @throws InvalidServiceName where the name is not allowed
+     * @throws InvalidArgument with a field under {@code instance}
+     * @throws InvalidServiceName if the name is invalid
      */
     public static Instance fromWire(io.tagbahn.thrift.Instance wire) {
         ServiceName serviceName = new ServiceName(wire.getServiceName());
@@ -71,12 +71,12 @@ public final class WireInstance {
         return wire;
     }
 
-    /** The instance as discovery hands it out: its address first, as Hyperbahn's clients expect it. */
+    /** Converts an instance for a discovery result, with the address fields that Hyperbahn clients expect. */
     public static ServicePeer toPeer(Instance instance) {
         return new ServicePeer(ipAddress(instance.host()), instance.port()).setInstance(toWire(instance));
     }
 
-    /** @throws RegistryFault where the registry sent a peer that is no valid instance */
+    /** @throws RegistryFault if the peer is not a valid instance */
     public static Instance fromPeer(ServicePeer peer) {
         if (!peer.isSetInstance()) {
             throw new RegistryFault("the registry sent a peer without its instance");
@@ -84,7 +84,7 @@ public final class WireInstance {
         try {
             return fromWire(peer.getInstance());
         } catch (InvalidArgument | InvalidServiceName e) {
-            throw new RegistryFault("the registry sent an instance that is not valid: " + e.getMessage());
+            throw new RegistryFault("the registry sent an invalid instance: " + e.getMessage());
         }
     }
 
@@ -114,7 +114,7 @@ public final class WireInstance {
         return wire;
     }
 
-    /** A status that is absent, or that a newer client knows and we do not, is {@link InstanceStatus#UP}. */
+    /** Maps an absent status, or one unknown to this version, to {@link InstanceStatus#UP}. */
     public static InstanceStatus fromWire(io.tagbahn.thrift.@Nullable InstanceStatus wire) {
         if (wire == null) {
             return InstanceStatus.UP;

@@ -23,16 +23,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Registrations, heartbeats and what they are answered with, on the wire. */
+/** Maps registrations, heartbeats and their responses to and from their Thrift types. */
 public final class WireLease {
 
     private WireLease() {}
 
     /**
-     * Reads a registration as a caller sent it.
+     * Converts a registration sent by a caller.
      *
-     * @throws InvalidArgument naming the field, a tag by its index
-     * @throws InvalidServiceName where the instance's name is not allowed
+     * @throws InvalidArgument if a field is invalid; a tag is named by its index
+     * @throws InvalidServiceName if the service name is invalid
      */
     public static RegisterRequest fromWire(RegisterQuery wire) {
         return new RegisterRequest(
@@ -91,7 +91,7 @@ public final class WireLease {
         return wire;
     }
 
-    /** @throws RegistryFault where the registry's answer is not valid */
+    /** @throws RegistryFault if the response is invalid */
     public static LeaseGrant fromWire(io.tagbahn.thrift.LeaseGrant wire) {
         List<TagWarning> warnings = new ArrayList<>();
         if (wire.isSetWarnings()) {
@@ -108,10 +108,10 @@ public final class WireLease {
     }
 
     /**
-     * Reads a lease as a caller sent it.
+     * Converts a lease sent by a caller.
      *
-     * @param field where it stands in the call
-     * @throws InvalidArgument with a field below {@code field}
+     * @param field the lease's path in the request
+     * @throws InvalidArgument with a field under {@code field}
      */
     public static LeaseRef fromWire(String field, io.tagbahn.thrift.LeaseRef wire) {
         try {
@@ -123,7 +123,7 @@ public final class WireLease {
 
     private static LeaseRef lease(io.tagbahn.thrift.LeaseRef wire) {
         if (wire.getGeneration() < 0) {
-            throw new InvalidArgument("generation", wire.getGeneration() + " is not within 0..");
+            throw new InvalidArgument("generation", "must be at least 0, got " + wire.getGeneration());
         }
         return new LeaseRef(id(wire.getInstanceId()), wire.getGeneration());
     }
@@ -140,7 +140,7 @@ public final class WireLease {
         return leases("leases", wire.getLeases());
     }
 
-    /** @throws InvalidArgument naming the field and the place in the list */
+    /** @throws InvalidArgument with the field and list index of the invalid lease */
     public static List<LeaseRef> leases(String field, List<io.tagbahn.thrift.LeaseRef> wire) {
         List<LeaseRef> leases = new ArrayList<>(wire.size());
         for (int i = 0; i < wire.size(); i++) {
@@ -165,7 +165,7 @@ public final class WireLease {
         return wire;
     }
 
-    /** @throws RegistryFault where the registry's answer is not valid */
+    /** @throws RegistryFault if the response is invalid */
     public static HeartbeatResult fromWire(io.tagbahn.thrift.HeartbeatResult wire) {
         return new HeartbeatResult(
                 answeredLeases(wire.getUnknown()),
@@ -188,7 +188,7 @@ public final class WireLease {
         try {
             return new InstanceId(text);
         } catch (InvalidArgument e) {
-            throw new RegistryFault("the registry sent an instance id that is not valid: " + e.getMessage());
+            throw new RegistryFault("the registry sent an invalid instance id: " + e.getMessage());
         }
     }
 

@@ -8,7 +8,7 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import java.util.Optional;
 
-/** Ontologies on the wire. */
+/** Maps ontology metadata to and from its Thrift types. */
 public final class WireOntology {
 
     private WireOntology() {}

@@ -14,7 +14,7 @@ import io.tagbahn.thrift.ServicePeer;
 import java.util.List;
 import java.util.Optional;
 
-/** Queries by meaning and what is found, on the wire. */
+/** Maps semantic queries and matches to and from their Thrift types. */
 public final class WireSemantics {
 
     private WireSemantics() {}
@@ -27,7 +27,7 @@ public final class WireSemantics {
                 .setSubjects(query.subjects());
     }
 
-    /** @throws InvalidArgument where the pattern is none, or the limit is out of its range */
+    /** @throws InvalidArgument if the pattern is invalid or the limit is out of range */
     public static MatchQuery fromWire(SemanticQuery wire) {
         return new MatchQuery(
                 TagPattern.parse(wire.getPattern()),
@@ -37,7 +37,7 @@ public final class WireSemantics {
                 wire.isSetLimit() ? wire.getLimit() : MatchQuery.LIMIT_DEFAULT);
     }
 
-    /** Where the caller of a query stands. */
+    /** Returns the locality by which the query sorts instances, if any. */
     public static Optional<Locality> near(SemanticQuery wire) {
         return wire.isSetNear() ? Optional.of(WireInstance.fromWire(wire.getNear())) : Optional.empty();
     }
@@ -76,7 +76,7 @@ public final class WireSemantics {
         };
     }
 
-    /** @param explained whether an explanation was asked for */
+    /** @param explained whether an explanation was requested */
     public static SemanticMatch toWire(Match match, List<ServicePeer> peers, boolean explained) {
         SemanticMatch wire = new SemanticMatch(match.tag(), toWire(match.degree()), match.distance(), peers);
         return explained ? wire.setExplanation(match.explanation()) : wire;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The model as generated Thrift types, and back: the one place where a field of the wire meets its meaning. */
+/** Maps the model to and from the generated Thrift types of the public API. */
 @NullMarked
 package io.tagbahn.wire;
 

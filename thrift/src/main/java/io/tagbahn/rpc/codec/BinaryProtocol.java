@@ -12,7 +12,7 @@ import org.apache.thrift.protocol.TSet;
 import org.apache.thrift.protocol.TStruct;
 import org.apache.thrift.protocol.TType;
 
-/** Thrift's binary protocol in its strict form, where a message begins with its version. */
+/** Thrift's strict binary protocol, in which a message starts with its version. */
 public final class BinaryProtocol extends BufferProtocol {
 
     public static final int VERSION = 0x80010000;
@@ -27,7 +27,8 @@ public final class BinaryProtocol extends BufferProtocol {
         int versionAndType = readI32();
         if ((versionAndType & VERSION_MASK) != VERSION) {
             throw new TProtocolException(
-                    TProtocolException.BAD_VERSION, "version " + Integer.toHexString(versionAndType));
+                    TProtocolException.BAD_VERSION,
+                    "unsupported protocol version " + Integer.toHexString(versionAndType));
         }
         String name = readName(readI32());
         return new TMessage(name, (byte) versionAndType, readI32());

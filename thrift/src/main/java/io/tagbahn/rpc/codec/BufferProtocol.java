@@ -16,11 +16,11 @@ import org.apache.thrift.protocol.TProtocolException;
 import org.apache.thrift.protocol.TStruct;
 
 /**
- * A Thrift protocol that works on a Netty buffer, without a transport between.
+ * A Thrift protocol that works directly on a Netty buffer, without a transport.
  *
- * <p>The buffer ends where the message ends, so that every size read is compared with the bytes that are left before
- * anything is allocated for it. One object serves one message after the other, on one thread. Text has to be UTF-8 in
- * both directions: libthrift puts substitute characters in the place of bytes that are not.
+ * <p>The buffer ends with the message, so every size is checked against the remaining bytes before anything is
+ * allocated. An instance handles one message at a time, on one thread. Text must be valid UTF-8 in both directions,
+ * because libthrift's replacement characters would silently change a tag.
  */
 public abstract sealed class BufferProtocol extends TProtocol permits BinaryProtocol, CompactProtocol {
 
@@ -46,7 +46,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
     private int entriesLeft;
 
     BufferProtocol(MessageLimits limits) {
-        // Nesting is counted here, structs and containers alike; libthrift's own guard only has to come later.
+        // This class limits the nesting of structs and containers itself; libthrift's limit only needs to be higher.
         super(new NoTransport(
                 new TConfiguration(limits.frameBytesMax(), limits.frameBytesMax(), limits.depthMax() + 2)));
         this.limits = limits;
@@ -57,7 +57,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         return compact ? new CompactProtocol(limits) : new BinaryProtocol(limits);
     }
 
-    /** Reads the next message from the buffer, which ends where the message does. */
+    /** Starts reading a message. The buffer must end where the message ends. */
     public final void readFrom(ByteBuf message) {
         in.open(message);
         depth = 0;
@@ -65,19 +65,19 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         reset();
     }
 
-    /** Appends the next message to the buffer, which has all of it after {@link #writeMessageEnd}. */
+    /** Starts appending a message to the buffer. The message is complete there after {@link #writeMessageEnd}. */
     public final void writeTo(ByteBuf buffer) {
         out.open(buffer);
         reset();
     }
 
-    /** Lets go of the buffer. */
+    /** Drops the reference to the buffer. */
     public final void done() {
         in.close();
         out.close();
     }
 
-    // ------------------------------------------------------------ what both protocols share in reading
+    // ------------------------------------------------------------ reading
 
     final void enter() throws TProtocolException {
         if (++depth > limits.depthMax()) {
@@ -90,7 +90,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         depth--;
     }
 
-    /** Refuses a message that goes on behind what was read, which is named. */
+    /** Rejects trailing bytes. The argument names what was read, for the error message. */
     public final void checkEnd(String read) throws TException {
         if (in.bytesLeft() > 0) {
             throw new TException(in.bytesLeft() + " bytes after the " + read);
@@ -121,7 +121,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         if (bytes > limits.stringBytesMax()) {
             throw new TProtocolException(
                     TProtocolException.SIZE_LIMIT,
-                    "string of " + bytes + " bytes; up to " + limits.stringBytesMax() + " are allowed");
+                    "string of " + bytes + " bytes exceeds the limit of " + limits.stringBytesMax());
         }
     }
 
@@ -134,7 +134,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         if (bytes < 0 || bytes > MethodNames.BYTES_MAX) {
             throw new TProtocolException(
                     TProtocolException.SIZE_LIMIT,
-                    "method name of " + bytes + " bytes; up to " + MethodNames.BYTES_MAX + " are allowed");
+                    "method name of " + bytes + " bytes exceeds the limit of " + MethodNames.BYTES_MAX);
         }
         return in.readName(bytes);
     }
@@ -144,7 +144,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         return ByteBuffer.wrap(in.readBytes(bytes));
     }
 
-    /** Fields are immutable: the common ones exist once. */
+    /** Returns a shared instance for common fields, which are immutable. */
     static TField field(byte type, short id) {
         if (type >= 0 && type < FIELD_TYPES && id >= 0 && id < FIELD_IDS) {
             return FIELDS[type * FIELD_IDS + id];
@@ -160,7 +160,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         return fields;
     }
 
-    // ------------------------------------------------------------ what both protocols share in writing
+    // ------------------------------------------------------------ writing
 
     abstract void writeLength(int bytes) throws TException;
 
@@ -169,7 +169,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         out.flush();
     }
 
-    /** The name of a method, which mostly is that of the message before. */
+    /** Writes a method name, caching its bytes because it usually repeats. */
     final void writeName(String name) throws TException {
         if (!name.equals(writtenName)) {
             writtenName = name;
@@ -183,16 +183,18 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
     public final void writeString(String text) throws TException {
         out.room(text.length());
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        // A lone surrogate becomes a question mark. Decoding all is faster than a look at each character.
+        // getBytes turns a lone surrogate into '?'. Decoding again is faster than checking each character.
         if (holdsQuestionMark(bytes) && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
             throw new TProtocolException(
-                    TProtocolException.INVALID_DATA, "text with a lone surrogate has no UTF-8 form");
+                    TProtocolException.INVALID_DATA, "text with a lone surrogate cannot be encoded as UTF-8");
         }
         writeLength(bytes.length);
         out.writeBytes(bytes);
     }
 
-    /** Eight bytes at once: one of them is zero where it was a question mark (Warren, Hacker's Delight, section 6-1). */
+    /**
+     * Searches eight bytes at a time: the XOR turns each '?' into a zero byte (Warren, Hacker's Delight, section 6-1).
+     */
     private static boolean holdsQuestionMark(byte[] bytes) {
         int at = 0;
         for (; at <= bytes.length - Long.BYTES; at += Long.BYTES) {
@@ -227,7 +229,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         return new UUID(in.readLong(), in.readLong());
     }
 
-    // ------------------------------------------------------------ what takes no bytes
+    // ------------------------------------------------------------ markers without bytes
 
     @Override
     public final void readMessageEnd() {}

@@ -6,22 +6,22 @@ import org.apache.thrift.protocol.TProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a struct that never changes: made when it is first written in a protocol, and copied from then on.
+ * Caches the encoding of an immutable struct, per protocol, on first use.
  *
- * <p>A struct's bytes are the same wherever it stands, in the binary and in the compact protocol. May be used by many
- * threads; two that come first make the bytes twice.
+ * <p>In both protocols a struct's bytes do not depend on its position in the message. Thread-safe; racing threads may
+ * each encode the struct once.
  */
 public final class CachedEncoding {
 
     private volatile byte @Nullable [] binary;
     private volatile byte @Nullable [] compact;
 
-    /** What writes the struct field by field. */
+    /** Writes the struct field by field. */
     public interface Fields {
         void write(TProtocol out) throws TException;
     }
 
-    /** Writes the struct; a protocol that isn't this package's gets its fields. */
+    /** Writes the struct. Protocols from other packages bypass the cache. */
     public void write(TProtocol out, Fields fields) throws TException {
         if (!(out instanceof BufferProtocol wire)) {
             fields.write(out);

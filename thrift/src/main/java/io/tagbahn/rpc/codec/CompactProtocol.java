@@ -25,7 +25,7 @@ public final class CompactProtocol extends BufferProtocol {
     private static final int TRUE = 1;
     private static final int FALSE = 2;
 
-    /** Thrift's types by the codes of this protocol, from BOOLEAN_TRUE = 1 on. */
+    /** Thrift types, indexed by compact type code, starting with BOOLEAN_TRUE = 1. */
     private static final byte[] TYPES = {
         TType.STOP,
         TType.BOOL,
@@ -82,7 +82,8 @@ public final class CompactProtocol extends BufferProtocol {
         byte id = in.readByte();
         int versionAndType = in.readByte();
         if (id != PROTOCOL_ID || (versionAndType & VERSION_MASK) != VERSION) {
-            throw new TProtocolException(TProtocolException.BAD_VERSION, "version " + id + ", " + versionAndType);
+            throw new TProtocolException(
+                    TProtocolException.BAD_VERSION, "unsupported protocol version " + id + ", " + versionAndType);
         }
         int sequenceId = readVarint32();
         String name = readName(readVarint32());
@@ -208,7 +209,7 @@ public final class CompactProtocol extends BufferProtocol {
                 return value;
             }
         }
-        throw new TProtocolException(TProtocolException.INVALID_DATA, "number of more than 5 bytes");
+        throw new TProtocolException(TProtocolException.INVALID_DATA, "varint longer than 5 bytes");
     }
 
     private long readVarint64() throws TException {
@@ -220,7 +221,7 @@ public final class CompactProtocol extends BufferProtocol {
                 return value;
             }
         }
-        throw new TProtocolException(TProtocolException.INVALID_DATA, "number of more than 10 bytes");
+        throw new TProtocolException(TProtocolException.INVALID_DATA, "varint longer than 10 bytes");
     }
 
     public static byte type(int code) throws TProtocolException {
@@ -254,7 +255,7 @@ public final class CompactProtocol extends BufferProtocol {
     @Override
     public void writeFieldBegin(TField field) throws TException {
         if (field.type == TType.BOOL) {
-            // The head of the field holds the value, which comes next.
+            // The field header contains the value, so it is written by the following writeBool.
             boolField = field;
         } else {
             writeFieldHead(field, CODES[field.type]);

@@ -8,10 +8,10 @@ import java.util.Arrays;
 import org.apache.thrift.protocol.TProtocolException;
 
 /**
- * The bytes of a message that is being read, through a window that is a plain array.
+ * Reads a message through a sliding window backed by a plain array.
  *
- * <p>A buffer checks its life and its bounds at every access, and compilers copy those checks into the reading of every
- * field of every struct. Here it is asked once for each window.
+ * <p>A Netty buffer checks its reference count and bounds on every access, and the JIT inlines those checks into every
+ * field of every struct. This class accesses the buffer once per window.
  */
 final class MessageInput {
 
@@ -22,10 +22,10 @@ final class MessageInput {
     private ByteBuf source = Unpooled.EMPTY_BUFFER;
     private int at;
     private int end;
-    /** Bytes of the message behind the window. */
+    /** Bytes of the message after the window. */
     private int behind;
 
-    /** Begins with a message, which ends where the buffer does. The buffer is read ahead of what is taken from here. */
+    /** Starts reading a message that ends where the buffer ends. The buffer is read ahead. */
     void open(ByteBuf message) {
         source = message;
         at = 0;
@@ -34,7 +34,7 @@ final class MessageInput {
         slide();
     }
 
-    /** Lets go of the buffer. */
+    /** Drops the reference to the buffer. */
     void close() {
         source = Unpooled.EMPTY_BUFFER;
         at = end;
@@ -45,7 +45,7 @@ final class MessageInput {
         return end - at + behind;
     }
 
-    /** Brings so many bytes into the window, or as many of them as it holds; refuses where the message has fewer. */
+    /** Loads this many bytes into the window, or as many as fit. Throws if the message has fewer. */
     private void require(int bytes) throws TProtocolException {
         if (end - at < bytes) {
             fetch(bytes);
@@ -75,7 +75,7 @@ final class MessageInput {
         return window[at++];
     }
 
-    /** Big-endian, like the longer numbers. */
+    /** All multi-byte numbers are big-endian. */
     short readShort() throws TProtocolException {
         require(Short.BYTES);
         int from = at;
@@ -108,7 +108,7 @@ final class MessageInput {
         return copy;
     }
 
-    /** Refuses bytes that are not UTF-8. */
+    /** Reads a string, rejecting invalid UTF-8. */
     String readText(int bytes) throws TProtocolException {
         if (bytes > WINDOW_BYTES) {
             return decoded(readBytes(bytes), 0, bytes);
@@ -120,16 +120,16 @@ final class MessageInput {
 
     private static String decoded(byte[] source, int from, int bytes) throws TProtocolException {
         String text = new String(source, from, bytes, StandardCharsets.UTF_8);
-        // Decoding puts U+FFFD where the bytes are not UTF-8; where it was sent as such, it encodes to the same bytes.
+        // Decoding replaces invalid UTF-8 with U+FFFD. A U+FFFD that was really sent encodes back to the same bytes.
         if (text.indexOf('\uFFFD') >= 0
                 && !Arrays.equals(
                         text.getBytes(StandardCharsets.UTF_8), Arrays.copyOfRange(source, from, from + bytes))) {
-            throw new TProtocolException(TProtocolException.INVALID_DATA, "string that is not UTF-8");
+            throw new TProtocolException(TProtocolException.INVALID_DATA, "string is not UTF-8");
         }
         return text;
     }
 
-    /** A text of at most {@link MethodNames#BYTES_MAX} bytes that is likely to have come before. */
+    /** Reads a method name of at most {@link MethodNames#BYTES_MAX} bytes, reusing a cached string if possible. */
     String readName(int bytes) throws TProtocolException {
         require(bytes);
         String known = names.find(window, at, bytes);

@@ -2,11 +2,11 @@
 package io.tagbahn.rpc.codec;
 
 /**
- * What one message may hold.
+ * The limits of one message.
  *
- * @param frameBytesMax bytes of the message, without the four of its length
- * @param stringBytesMax bytes of one string or binary value
- * @param containerEntriesMax entries of all lists, sets and maps of the message together
- * @param depthMax structs and containers inside each other; the arguments are the first
+ * @param frameBytesMax maximum size, excluding the four-byte length prefix
+ * @param stringBytesMax maximum size of a string or binary value
+ * @param containerEntriesMax maximum total entries of all lists, sets and maps
+ * @param depthMax maximum nesting of structs and containers; the arguments struct is level 1
  */
 public record MessageLimits(int frameBytesMax, int stringBytesMax, int containerEntriesMax, int depthMax) {}

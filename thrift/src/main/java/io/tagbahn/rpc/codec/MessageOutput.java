@@ -6,36 +6,36 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 
-/** The bytes of a message that is being written, gathered in a plain array for the reason of {@link MessageInput}. */
+/** Writes a message through a plain array, for the same reason as {@link MessageInput}. */
 public final class MessageOutput {
 
     private final byte[] window = new byte[MessageInput.WINDOW_BYTES];
     private final int bytesMax;
     private ByteBuf target = Unpooled.EMPTY_BUFFER;
     private int at;
-    /** Of the window, or of the longest message where that comes first. */
+    /** End of the window, or the message size limit if that comes first. */
     private int end;
-    /** Bytes of the message that the buffer has. */
+    /** Bytes of the message already in the target buffer. */
     private int flushed;
 
-    /** @param bytesMax of a message */
+    /** @param bytesMax maximum size of a message */
     MessageOutput(int bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** Begins a message, which is appended to the buffer. */
+    /** Starts appending a message to the buffer. */
     void open(ByteBuf buffer) {
         target = buffer;
         flushed = 0;
         passed(0);
     }
 
-    /** Lets go of the buffer, and of what was not flushed. */
+    /** Drops the reference to the buffer, and any unflushed bytes. */
     void close() {
         target = Unpooled.EMPTY_BUFFER;
     }
 
-    /** Hands what is gathered to the buffer. */
+    /** Copies the window to the buffer. */
     void flush() {
         target.writeBytes(window, 0, at);
         passed(at);
@@ -47,7 +47,7 @@ public final class MessageOutput {
         end = Math.min(window.length, bytesMax - flushed);
     }
 
-    /** Makes room for so many bytes, as far as the window holds them; refuses where the message would be too long. */
+    /** Makes room for this many bytes, up to the window size. Throws if the message would be too long. */
     void room(int bytes) throws MessageTooLong {
         if (end - at < bytes) {
             makeRoom(bytes);
@@ -66,7 +66,7 @@ public final class MessageOutput {
         window[at++] = (byte) value;
     }
 
-    /** Big-endian, like the longer numbers. */
+    /** All multi-byte numbers are big-endian. */
     void writeShort(int value) throws MessageTooLong {
         room(Short.BYTES);
         window[at++] = (byte) (value >> 8);
@@ -96,7 +96,7 @@ public final class MessageOutput {
         }
     }
 
-    /** Takes all that remains of them. */
+    /** Writes all remaining bytes of the buffer. */
     void writeBytes(ByteBuffer bytes) throws MessageTooLong {
         int length = bytes.remaining();
         makeRoom(length);
@@ -104,12 +104,12 @@ public final class MessageOutput {
         passed(length);
     }
 
-    /** Bytes of the message so far. */
+    /** Returns the size of the message so far. */
     int position() {
         return flushed + at;
     }
 
-    /** A copy of what was written from a position on. */
+    /** Returns a copy of the bytes written since a position. */
     byte[] writtenSince(int position) {
         flush();
         int bytes = flushed - position;

@@ -3,7 +3,7 @@ package io.tagbahn.rpc.codec;
 
 import org.apache.thrift.protocol.TProtocolException;
 
-/** A message that would be longer than the frame limit allows, noticed while it is written. */
+/** A message exceeds the frame limit. */
 public final class MessageTooLong extends TProtocolException {
 
     public MessageTooLong(int bytesMax) {

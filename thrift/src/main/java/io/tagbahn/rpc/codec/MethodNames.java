@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The method names read lately, found by their bytes, so that a call needs no new text for its name. */
+/** A cache of recently read method names, keyed by their bytes, that avoids allocating a string per call. */
 public final class MethodNames {
 
     public static final int BYTES_MAX = 255;
@@ -24,7 +24,7 @@ public final class MethodNames {
         }
     }
 
-    /** The name in these bytes; null where it isn't known. */
+    /** Returns the cached name for these bytes, or null. */
     @Nullable
     String find(byte[] source, int start, int bytes) {
         Name name = names[slot(source, start, bytes)];
@@ -39,7 +39,7 @@ public final class MethodNames {
         return text;
     }
 
-    /** Their lengths and ends tell the methods of a service apart; two that they don't are read in full by turns. */
+    /** Length, first byte and last byte distinguish most method names. Colliding names evict each other. */
     private static int slot(byte[] source, int start, int bytes) {
         return bytes == 0 ? 0 : (bytes * 37 + source[start] * 7 + source[start + bytes - 1]) & (SLOTS - 1);
     }

@@ -5,7 +5,7 @@ import org.apache.thrift.TConfiguration;
 import org.apache.thrift.transport.TTransport;
 import org.apache.thrift.transport.TTransportException;
 
-/** The transport of a protocol that needs none: generated code only asks it for limits. */
+/** A placeholder transport, which generated code uses only to read limits. */
 final class NoTransport extends TTransport {
 
     private final TConfiguration configuration;
