@@ -2,9 +2,9 @@
 package io.tagbahn.semantics;
 
 /**
- * One stated axiom between two names: IRIs, or blank nodes written {@code _:label}.
+ * A stated axiom between two names, each an IRI or a blank node written {@code _:label}.
  *
- * <p>Of a list (intersectionOf, unionOf) each part makes an axiom of its own.
+ * <p>A list (intersectionOf, unionOf) yields one axiom per member.
  */
 record Axiom(AxiomKind kind, String subject, String object) implements Comparable<Axiom> {
 
@@ -12,7 +12,7 @@ record Axiom(AxiomKind kind, String subject, String object) implements Comparabl
         return name.startsWith("_:");
     }
 
-    /** The same, with blank nodes that are kept apart from those of other documents. */
+    /** Returns a copy whose blank nodes are prefixed, to keep them distinct from those of other documents. */
     Axiom withBlanksOf(String prefix) {
         return isBlank(subject) || isBlank(object)
                 ? new Axiom(kind, renamed(subject, prefix), renamed(object, prefix))
@@ -23,12 +23,15 @@ record Axiom(AxiomKind kind, String subject, String object) implements Comparabl
         return isBlank(name) ? "_:" + prefix + name.substring(2) : name;
     }
 
-    /** The axiom in N-Triples terms. */
+    /** Returns the axiom in N-Triples terms. */
     String ntriples() {
         return term(subject) + " <" + kind.predicate() + "> " + term(object);
     }
 
-    /** The terms that the axiom puts under others: whoever controls it decides what is found for those others. */
+    /**
+     * Returns whether the axiom places this term under another, and so changes the results of queries for that other
+     * term.
+     */
     boolean narrows(String name) {
         return switch (kind.effect()) {
             case BELOW, INSTANCE -> name.equals(subject);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-/** The kinds of axiom that are used for matching; no other is, domain and range least of all. */
+/** The kinds of axiom used for matching. All others, including domain and range, are ignored. */
 enum AxiomKind {
     SUB_CLASS_OF(Vocabulary.RDFS + "subClassOf", Effect.BELOW),
     SUB_PROPERTY_OF(Vocabulary.RDFS + "subPropertyOf", Effect.BELOW),
     EQUIVALENT_CLASS(Vocabulary.OWL + "equivalentClass", Effect.EQUAL),
     EQUIVALENT_PROPERTY(Vocabulary.OWL + "equivalentProperty", Effect.EQUAL),
     SAME_AS(Vocabulary.OWL + "sameAs", Effect.EQUAL),
-    /** The object is one part of the list. */
+    /** The object is one member of the list. */
     INTERSECTION_OF(Vocabulary.OWL + "intersectionOf", Effect.BELOW),
-    /** The object is one part of the list. */
+    /** The object is one member of the list. */
     UNION_OF(Vocabulary.OWL + "unionOf", Effect.ABOVE),
     INVERSE_OF(Vocabulary.OWL + "inverseOf", Effect.SWAPPED),
     /** The object is owl:SymmetricProperty. */
@@ -22,16 +22,16 @@ enum AxiomKind {
     NARROW_MATCH(Vocabulary.SKOS + "narrowMatch", Effect.ABOVE),
     EXACT_MATCH(Vocabulary.SKOS + "exactMatch", Effect.EQUAL);
 
-    /** What the subject of an axiom is to its object. */
+    /** How an axiom's subject relates to its object. */
     enum Effect {
         /** Narrower. */
         BELOW,
         /** Broader. */
         ABOVE,
         EQUAL,
-        /** Equal, once subject and object of a statement have changed places. */
+        /** Equivalent if a statement's subject and object are swapped. */
         SWAPPED,
-        /** An instance: narrower as an advertised term, and only by itself. */
+        /** An instance: it matches queries for its type, but terms narrower than it do not. */
         INSTANCE
     }
 

@@ -4,10 +4,10 @@ package io.tagbahn.semantics;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one ontology contributes to a closure, and what of it is left out or worth telling. */
+/** Selects the axioms that one ontology contributes to a closure, and collects warnings about the others. */
 final class AxiomReader {
 
-    /** Most warnings of one kind about one document. */
+    /** Maximum warnings of one kind per document. */
     static final int WARNINGS_MAX = 20;
 
     private final Ontology ontology;
@@ -19,7 +19,7 @@ final class AxiomReader {
     private int foreignCount;
     private String foreignExample = "";
 
-    /** @param blankPrefix keeps the blank nodes of this document apart from those of others */
+    /** @param blankPrefix keeps this document's blank nodes distinct from those of other documents */
     AxiomReader(Ontology ontology, OntologyScope scope, String blankPrefix) {
         this.ontology = ontology;
         this.scope = scope;
@@ -43,10 +43,10 @@ final class AxiomReader {
     private void accept(Axiom stated) {
         Axiom axiom = stated.withBlanksOf(blankPrefix);
         if (narrowsReserved(axiom)) {
-            // That a reserved term is of a reserved type is what its own vocabulary says: nothing worth telling.
+            // Giving a reserved term a reserved type only repeats its vocabulary and needs no warning.
             boolean declaration = axiom.kind() == AxiomKind.TYPE && Vocabulary.isReserved(axiom.object());
             if (!declaration && ++reservedCount <= WARNINGS_MAX) {
-                warnings.add("left out, because it redefines a term of a reserved vocabulary: " + axiom.ntriples());
+                warnings.add("ignored, because it redefines a term of a reserved vocabulary: " + axiom.ntriples());
             }
             return;
         }
@@ -67,7 +67,7 @@ final class AxiomReader {
                 || (axiom.narrows(axiom.object()) && Vocabulary.isReserved(axiom.object()));
     }
 
-    /** Whether none of the terms that an axiom puts under others is the document's own. */
+    /** Returns true if none of the terms that the axiom narrows is in the document's own namespace. */
     private boolean isForeign(Axiom axiom) {
         boolean subjectIsOwn = axiom.narrows(axiom.subject()) && isOwn(axiom.subject());
         boolean objectIsOwn = axiom.narrows(axiom.object()) && isOwn(axiom.object());
@@ -90,10 +90,10 @@ final class AxiomReader {
 
     private void summarise() {
         if (reservedCount > WARNINGS_MAX) {
-            warnings.add("and " + (reservedCount - WARNINGS_MAX) + " more axioms about reserved terms left out");
+            warnings.add("and " + (reservedCount - WARNINGS_MAX) + " more axioms about reserved terms ignored");
         }
         if (foreignCount > 0) {
-            String fate = scope == OntologyScope.OWN_NAMESPACE ? "left out" : "applied";
+            String fate = scope == OntologyScope.OWN_NAMESPACE ? "ignored" : "applied";
             warnings.add(fate + ": " + foreignCount + " axioms about terms outside <"
                     + ontology.iri().value() + ">, such as " + foreignExample);
         }

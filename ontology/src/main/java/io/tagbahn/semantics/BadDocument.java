@@ -3,7 +3,9 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 
-/** A complaint about a document on its way out of the parsers, which catch the exceptions that they know. */
+/**
+ * A document error. It has its own type so that it passes through parsers, which catch the exceptions that they know.
+ */
 final class BadDocument extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -22,7 +24,7 @@ final class BadDocument extends RuntimeException {
         return new BadDocument("line " + line + (column < 1 ? "" : ", column " + column) + ": " + reason);
     }
 
-    /** At an offset of a text. */
+    /** Creates an error with the line and column of a text offset. */
     static BadDocument at(CharSequence text, int offset, String reason) {
         long line = 1;
         long column = 1;

@@ -23,11 +23,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a set of ontologies says about which term is narrower than which, compiled once for the set. Immutable.
+ * The compiled subsumption hierarchy of a set of ontologies: which terms are narrower than which. Immutable and
+ * thread-safe.
  *
- * <p>Terms are numbered nodes. Two hierarchies lie over them: one of terms, and one of predicates as statements use
- * them, where each node exists forward and swapped (subject and object change places), so that inverse and symmetric
- * properties are equivalences between the two.
+ * <p>Terms are numbered nodes in two hierarchies, one of terms and one of predicates. Each predicate node exists in a
+ * forward and a swapped form (subject and object exchanged), so inverse and symmetric properties become equivalences
+ * between the two forms. Cycles and equivalences collapse into one class, and distance counts the steps between
+ * classes.
+ *
+ * <p>Axioms that place an rdf, rdfs, owl or xsd term under another term are ignored with a warning, because
+ * {@code owl:Thing rdfs:subClassOf X} would make everything match.
  */
 public final class Closure {
 
@@ -61,7 +66,7 @@ public final class Closure {
         for (int i = 0; i < ordered.size(); i++) {
             Ontology ontology = ordered.get(i);
             if (!seen.add(ontology.iri())) {
-                throw new IllegalArgumentException("two documents under " + ontology.iri());
+                throw new IllegalArgumentException("two documents have the IRI " + ontology.iri());
             }
             AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
             allAxioms.addAll(reader.axioms());
@@ -76,7 +81,7 @@ public final class Closure {
                     .forEach((property, classes) -> ranges.computeIfAbsent(property, fresh -> new HashSet<>())
                             .addAll(classes));
         }
-        // Every node that holds the same documents answers the same, explanations included.
+        // Sorted, so that all nodes with the same documents give the same results and explanations.
         this.axioms = allAxioms.stream().distinct().sorted().toList();
         this.warnings = List.copyOf(allWarnings);
         this.hasOntologies = !ordered.isEmpty();
@@ -95,12 +100,12 @@ public final class Closure {
         this.spellings = new TermSuggester(mentioned);
     }
 
-    /** The known term that was probably meant by an unknown one. */
+    /** Suggests the known term that an unknown one is probably a misspelling of. */
     public Optional<Iri> probablyMeant(Iri unknown) {
         return spellings.nearest(unknown.value()).map(Iri::new);
     }
 
-    /** Classes of which the subject (or the object) of a property is one, as far as documents say. */
+    /** Returns the declared domains of a property. */
     Set<String> domains(String property) {
         return domains.getOrDefault(property, Set.of());
     }
@@ -109,15 +114,15 @@ public final class Closure {
         return ranges.getOrDefault(property, Set.of());
     }
 
-    /** All axioms of a set of ontologies. */
+    /** Compiles all axioms of a set of ontologies. */
     public static Closure of(Collection<Ontology> ontologies) {
         return of(ontologies, OntologyScope.EVERYTHING);
     }
 
     /**
-     * The axioms of a set of ontologies that are within a scope.
+     * Compiles the axioms of a set of ontologies that are within a scope.
      *
-     * @throws IllegalArgumentException where two of them have the same IRI
+     * @throws IllegalArgumentException if two ontologies have the same IRI
      */
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope) {
         return new Closure(ontologies, scope, List.of());
@@ -128,12 +133,12 @@ public final class Closure {
         return new Closure(ontologies, scope, derived);
     }
 
-    /** No ontology at all: every term matches itself. */
+    /** Returns a closure without ontologies, in which every term matches only itself. */
     public static Closure empty() {
         return of(List.of());
     }
 
-    /** Identifies the set of ontologies and the scope: equal exactly where these are. */
+    /** Returns a hash that identifies the set of ontologies and the scope. */
     public String version() {
         return version;
     }
@@ -143,12 +148,12 @@ public final class Closure {
         return scope;
     }
 
-    /** For people: axioms that were left out, and those about terms of other ontologies. */
+    /** Returns human-readable warnings about ignored axioms and axioms about other ontologies' terms. */
     public List<String> warnings() {
         return warnings;
     }
 
-    /** What is worth telling about one of the documents. */
+    /** Returns the {@linkplain #warnings() warnings} about one document. */
     public List<String> warningsAbout(Iri ontology) {
         String prefix = ontology + ": ";
         return warnings.stream()
@@ -157,7 +162,7 @@ public final class Closure {
                 .toList();
     }
 
-    /** The terms of a tag that no ontology knows, as they are written; nothing where there is no ontology at all. */
+    /** Returns the terms of a tag that no ontology knows, in N-Triples syntax. Empty if there are no ontologies. */
     public List<String> unknownTerms(Tag tag) {
         List<String> unknown = new ArrayList<>();
         if (hasOntologies && tag instanceof Iri iri) {
@@ -178,16 +183,14 @@ public final class Closure {
         }
     }
 
-    /** Whether an ontology says anything about a term; one of which nothing is known matches only itself. */
+    /** Returns whether any ontology mentions the term. An unknown term matches only itself. */
     public boolean knows(Iri term) {
         return nodes.containsKey(term.value())
                 || mentioned.contains(term.value())
                 || Vocabulary.isReserved(term.value());
     }
 
-    /**
-     * Whether a term is a concept or lies under it: the same, equivalent, narrower, or an instance of one of these.
-     */
+    /** Returns whether a term is the concept, equivalent to it, narrower than it, or an instance of one of these. */
     public boolean isUnder(Iri term, Iri concept) {
         if (term.value().equals(concept.value())) {
             return true;
@@ -203,7 +206,7 @@ public final class Closure {
     }
 
     /**
-     * Whether a statement with this predicate answers also for one whose subject and object have changed places, as by an
+     * Returns whether a statement with this predicate also matches queries with subject and object swapped, through an
      * inverse or symmetric property.
      */
     public boolean answersExchanged(Iri predicate) {
@@ -218,7 +221,7 @@ public final class Closure {
         return found[0];
     }
 
-    /** What is suspicious about a tag in the light of the ontologies: terms that none of them knows. */
+    /** Returns warnings about a tag: unknown terms, and conflicts with a property's domain or range. */
     public List<TagWarning> warnings(Tag tag) {
         List<TagWarning> found = new ArrayList<>();
         if (tag instanceof Iri iri) {
@@ -234,7 +237,7 @@ public final class Closure {
         return found;
     }
 
-    /** Whether it is worth looking at tags at all. */
+    /** Returns whether there is any ontology. If not, {@link #warnings(Tag)} is always empty. */
     public boolean hasAnythingToSay() {
         return hasOntologies;
     }
@@ -245,28 +248,30 @@ public final class Closure {
         }
     }
 
-    /** What people are told of a term that no ontology knows. */
+    /** Returns the warning for an unknown term. */
     String unknown(Iri term) {
         return "no ontology knows " + term + ": it matches only itself"
-                + probablyMeant(term).map(meant -> "; was " + meant + " meant?").orElse("");
+                + probablyMeant(term)
+                        .map(meant -> "; did you mean " + meant + "?")
+                        .orElse("");
     }
 
-    /** What is odd about one of the documents in the light of all; for people. */
+    /** Returns human-readable warnings about one document: undefined terms, cycles and violations of disjointness. */
     public List<String> oddities(Ontology ontology) {
         return OntologyLint.of(this, ontology);
     }
 
-    /** Whether a document says something of the term itself, or it is a reserved one. */
+    /** Returns whether the term is reserved or is the subject of a triple in some document. */
     boolean defines(String name) {
         return mentioned.contains(name) || Vocabulary.isReserved(name);
     }
 
-    /** How many terms axioms are about. */
+    /** Returns the number of terms that occur in axioms. */
     int size() {
         return names.size();
     }
 
-    /** The names in the class of a node and in those below. */
+    /** Returns the names in a node's class and in all narrower classes. */
     Set<String> namesUnder(int node) {
         Set<String> found = new TreeSet<>();
         int of = terms.classOf(node);
@@ -280,7 +285,7 @@ public final class Closure {
         return found;
     }
 
-    /** The node of a term, or -1 where no axiom is about it. */
+    /** Returns a term's node, or -1 if it occurs in no axiom. */
     int node(Iri term) {
         return node(term.value());
     }
@@ -298,32 +303,31 @@ public final class Closure {
         return predicates;
     }
 
-    /** Whether any axiom makes subjects and objects change places. */
+    /** Returns whether there is any inverse or symmetric property. */
     boolean hasSwaps() {
         return hasSwaps;
     }
 
-    /** The node of a term in the hierarchy of predicates. */
+    /** Returns a term's node in the predicate hierarchy. */
     int predicateNode(int node, boolean swapped) {
         return hasSwaps ? node * 2 + (swapped ? 1 : 0) : node;
     }
 
     /**
-     * Whether there is a predicate with a name that says the same as another whose subject and object have changed
-     * places.
+     * Returns whether a named predicate is equivalent to the swapped form of the given one.
      *
-     * @param predicateClass of the other, as it stands
+     * @param predicateClass the class of the given predicate's forward form
      */
     boolean hasNameSwapped(int predicateClass) {
         return namedSwapped.get(predicateClass);
     }
 
-    /** Whether a node of the hierarchy of predicates is an IRI with subject and object in their places. */
+    /** Returns whether a predicate node is the forward form of an IRI. */
     boolean isNamedForward(int predicateNode) {
         return predicateNode % 2 == 0 && !Axiom.isBlank(names.get(predicateNode / 2));
     }
 
-    /** The terms for which the terms of a tag answer, wherever they stand in it: written as in N-Triples. */
+    /** Returns all query terms that any term of the tag matches, in any position, in N-Triples syntax. */
     public Set<String> termsAnswered(Tag tag) {
         Set<String> found = new HashSet<>();
         if (tag instanceof Iri iri) {
@@ -341,8 +345,8 @@ public final class Closure {
     }
 
     /**
-     * The terms for which a term answers in its own place: itself, those broader, and what it is an instance of; written as
-     * in N-Triples.
+     * Returns the query terms that a term matches without swapping: itself, its broader terms and its types, in
+     * N-Triples syntax.
      */
     public Set<String> termsAnsweredInPlace(Iri term) {
         Set<String> found = answersFor(term);
@@ -354,7 +358,7 @@ public final class Closure {
         return found;
     }
 
-    /** The terms of a tag that have a meaning, written as in N-Triples. */
+    /** Returns the IRIs in a tag, in N-Triples syntax. */
     public static Set<String> termsOf(Tag tag) {
         if (tag instanceof Iri iri) {
             return Set.of(iri.ntriples());
@@ -370,7 +374,7 @@ public final class Closure {
         return terms;
     }
 
-    /** The terms for which an advertised term answers: itself, those broader, and what it is an instance of. */
+    /** Returns the query terms that an advertised term matches: itself, its broader terms and its types. */
     Set<String> answersFor(Iri term) {
         Set<String> found = new HashSet<>();
         add(found, term.value(), "");
@@ -381,7 +385,7 @@ public final class Closure {
         return found;
     }
 
-    /** The same for a predicate; one for which it answers with subject and object exchanged is marked so. */
+    /** Like {@link #answersFor} for a predicate. Terms that match only when swapped get a marker suffix. */
     Set<String> answersForPredicate(Iri term) {
         Set<String> found = new HashSet<>();
         add(found, term.value(), "");
@@ -401,7 +405,7 @@ public final class Closure {
         }
     }
 
-    /** An axiom as a step of an explanation. */
+    /** Formats an axiom as a step of an explanation. */
     String step(int index) {
         Axiom axiom = axioms.get(index);
         return derived.contains(axiom) ? axiom.ntriples() + Match.DERIVED : axiom.ntriples();

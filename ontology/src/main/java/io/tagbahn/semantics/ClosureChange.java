@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What another closure would change for registered tags.
+ * The effect on registered tags of replacing one closure with another.
  *
- * @param tagsGaining tags that would answer queries for more terms than before
- * @param tagsLosing tags that would answer queries for fewer; one that gains some and loses others counts in both
- * @param examples a few of them, in words
+ * @param tagsGaining number of tags that would match additional query terms
+ * @param tagsLosing number of tags that would stop matching some query terms; a tag can count in both
+ * @param examples a few human-readable examples
  */
 public record ClosureChange(int tagsGaining, int tagsLosing, List<String> examples) {
 
@@ -57,7 +57,7 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
         return new ClosureChange(gaining, losing, examples);
     }
 
-    /** The same, as it is told. */
+    /** Converts this to the API's result type. */
     public OntologyEffect effect() {
         return new OntologyEffect(tagsGaining, tagsLosing, examples);
     }
@@ -67,15 +67,15 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
         differences.stream()
                 .flatMap(difference -> difference.gained.stream())
                 .findFirst()
-                .ifPresent(term -> words.append(" would also answer for ").append(term));
+                .ifPresent(term -> words.append(" would also match ").append(term));
         differences.stream()
                 .flatMap(difference -> difference.lost.stream())
                 .findFirst()
-                .ifPresent(term -> words.append(" would no longer answer for ").append(term));
+                .ifPresent(term -> words.append(" would no longer match ").append(term));
         return words.toString();
     }
 
-    /** The terms for which one term answers after a change and not before, and the other way round. */
+    /** The query terms that one advertised term starts and stops matching. */
     private record Difference(Set<String> gained, Set<String> lost) {
 
         static Difference ofTerm(Closure before, Closure after, Iri term) {

@@ -8,7 +8,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 
-/** The characters of a document; bytes that are none are refused, never replaced. */
+/** Decodes a document. Invalid bytes are rejected, never replaced. */
 final class DocumentText {
 
     private DocumentText() {}
@@ -25,9 +25,9 @@ final class DocumentText {
         }
         out.flip();
         if (result.isError()) {
-            throw BadDocument.at(out, out.length(), "the bytes there are not " + charset.name());
+            throw BadDocument.at(out, out.length(), "invalid bytes: not " + charset.name());
         }
-        // A byte order mark is no part of the text.
+        // Strip the byte order mark.
         return out.length() > 0 && out.charAt(0) == '\uFEFF'
                 ? out.subSequence(1, out.length()).toString()
                 : out.toString();

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What domains and ranges say against a statement. They decide nothing: a statement that they speak against is registered
- * and matches like any other.
+ * Warns about statements that conflict with a property's domain or range. Such statements are still registered, and
+ * match as usual.
  */
 final class DomainRangeCheck {
 
@@ -23,30 +23,30 @@ final class DomainRangeCheck {
         if (!domains.isEmpty() && isOutside(closure, statement.subject(), domains)) {
             found.add(new TagWarning(
                     statement.spelling(),
-                    statement.subject() + " is no " + listed(domains) + ", of which " + statement.predicate()
-                            + " is said (rdfs:domain)"));
+                    statement.subject() + " is not a " + listed(domains) + ", the domain of " + statement.predicate()
+                            + " (rdfs:domain)"));
         }
         Set<String> ranges = closure.ranges(property);
         if (!ranges.isEmpty() && statement.object() instanceof Iri object && isOutside(closure, object, ranges)) {
             found.add(new TagWarning(
                     statement.spelling(),
-                    object + " is no " + listed(ranges) + ", which " + statement.predicate()
-                            + " leads to (rdfs:range)"));
+                    object + " is not a " + listed(ranges) + ", the range of " + statement.predicate()
+                            + " (rdfs:range)"));
         }
         return found;
     }
 
-    /** Whether a term that documents know is neither one of the classes, nor below one, nor an instance of one, nor above. */
+    /** Returns true if a known term is unrelated to all the classes: not equal, narrower, broader or an instance. */
     private static boolean isOutside(Closure closure, Iri term, Set<String> classes) {
         if (!closure.knows(term)) {
-            return false; // which is told by itself
+            return false; // unknown terms get their own warning
         }
         Set<String> answered = closure.answersFor(term);
         for (String named : classes) {
             if (Vocabulary.isReserved(named) || answered.contains("<" + named + ">")) {
                 return false;
             }
-            // "Works" of which some may be books: not said to be, and not said not to be.
+            // A broader term is no conflict: some works may be books.
             if (closure.answersFor(new Iri(named)).contains(term.ntriples())) {
                 return false;
             }

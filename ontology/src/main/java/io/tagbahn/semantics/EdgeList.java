@@ -3,7 +3,7 @@ package io.tagbahn.semantics;
 
 import java.util.Arrays;
 
-/** Edges on their way into an {@link IntGraph}. */
+/** A builder of an {@link IntGraph}. */
 final class EdgeList {
 
     private final int nodes;

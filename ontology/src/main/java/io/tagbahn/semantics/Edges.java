@@ -4,7 +4,7 @@ package io.tagbahn.semantics;
 import java.util.List;
 import java.util.Map;
 
-/** The axioms of a closure as graphs over its nodes. */
+/** Converts the axioms of a closure into graphs over its nodes. */
 final class Edges {
 
     private final List<Axiom> axioms;
@@ -19,7 +19,7 @@ final class Edges {
         return axioms.stream().anyMatch(axiom -> axiom.kind().effect() == AxiomKind.Effect.SWAPPED);
     }
 
-    /** From each node to those that are broader. */
+    /** Returns the edges from each node to its broader nodes. */
     IntGraph broader() {
         EdgeList list = new EdgeList(nodes.size());
         for (int i = 0; i < axioms.size(); i++) {
@@ -33,14 +33,14 @@ final class Edges {
                     list.add(object, subject, i);
                 }
                 case SWAPPED, INSTANCE -> {
-                    // Not between terms as such.
+                    // These do not order terms.
                 }
             }
         }
         return list.graph();
     }
 
-    /** The same over nodes that exist forward (even) and swapped (odd). */
+    /** Like {@link #broader}, over predicate nodes: even for the forward form, odd for the swapped form. */
     IntGraph broaderOfPredicates() {
         EdgeList list = new EdgeList(nodes.size() * 2);
         for (int i = 0; i < axioms.size(); i++) {
@@ -68,7 +68,7 @@ final class Edges {
         return list.graph();
     }
 
-    /** From each node to what it is an instance of. */
+    /** Returns the edges from each node to its types. */
     IntGraph types() {
         EdgeList list = new EdgeList(nodes.size());
         for (int i = 0; i < axioms.size(); i++) {

@@ -4,10 +4,10 @@ package io.tagbahn.semantics;
 import java.util.Map;
 
 /**
- * An XML text with the references to its own entities written out and its DOCTYPE left blank, line for line.
+ * Expands the internal entities of an XML text and blanks out its DOCTYPE, preserving line numbers.
  *
- * <p>Made only of text that a parser has read within the limits of {@link XmlPrecheck}: what the entities come to is
- * bounded, they contain no markup and do not contain themselves.
+ * <p>The text must have passed {@link XmlPrecheck}, which guarantees that the expansion is bounded and that entities
+ * are free of markup and recursion.
  */
 final class EntityExpansion {
 
@@ -46,7 +46,7 @@ final class EntityExpansion {
     private void append(String name) {
         String value = entities.get(name);
         if (value == null || name.equals("lt") || name.equals("amp")) {
-            // A character reference, or one of the five names that XML knows by itself.
+            // A character reference, or one of XML's five predefined entities.
             out.append('&').append(name).append(';');
             return;
         }

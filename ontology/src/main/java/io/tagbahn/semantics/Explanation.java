@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The axioms that lead from what was asked to a tag, position by position. */
+/** Builds the explanation of a match: the axioms that lead from the pattern to the tag, position by position. */
 final class Explanation {
 
     private final Closure closure;
@@ -23,7 +23,7 @@ final class Explanation {
         this.degree = degree;
     }
 
-    /** @param otherWay as in {@link Score#isOtherWay} */
+    /** @param otherWay see {@link Score#isOtherWay} */
     static List<String> of(Closure closure, TagPattern pattern, Tag tag, Degree degree, boolean otherWay) {
         Explanation explanation = new Explanation(closure, degree);
         if (pattern instanceof TagPattern.Concept concept) {
@@ -49,7 +49,7 @@ final class Explanation {
         if (tag instanceof Iri iri) {
             return iri;
         }
-        throw new IllegalArgumentException("a name advertises no concept: " + tag.spelling());
+        throw new IllegalArgumentException("a plain name is not a concept: " + tag.spelling());
     }
 
     private void term(Term asked, Term advertised) {

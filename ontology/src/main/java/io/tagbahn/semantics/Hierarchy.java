@@ -17,14 +17,14 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order "is narrower than" over numbered nodes, compiled: nodes that are narrower than each other make one class,
- * and between classes every step counts 1.
+ * The compiled "narrower than" order over numbered nodes. Nodes in a cycle form one class, and each step between
+ * classes counts 1.
  *
- * <p>Immutable but for its memory of reaches, which are computed when they are first asked for.
+ * <p>Immutable, except for a thread-safe cache of reachable classes that is filled on demand.
  */
 final class Hierarchy {
 
-    /** Most classes, over all remembered reaches; beyond it a reach is computed for each query. */
+    /** Maximum total size of the cached reachable sets. Further sets are computed for each query. */
     private static final int REMEMBERED_MAX = 500_000;
 
     private final IntGraph broader;
@@ -40,8 +40,8 @@ final class Hierarchy {
     private final AtomicInteger remembered = new AtomicInteger();
 
     /**
-     * @param broader leads from a node to the broader ones, labelled with axioms
-     * @param types leads from a node to what it is an instance of, labelled with axioms
+     * @param broader edges from each node to its broader nodes, labelled with axioms
+     * @param types edges from each node to its types, labelled with axioms
      */
     Hierarchy(IntGraph broader, IntGraph types) {
         this.broader = broader;
@@ -67,7 +67,7 @@ final class Hierarchy {
         return classOf[node];
     }
 
-    /** The classes above a class. */
+    /** Returns the classes broader than a class. */
     ReachableClasses broader(int of) {
         ReachableClasses known = broaderReaches.get(of);
         if (known != null) {
@@ -77,7 +77,7 @@ final class Hierarchy {
         return remember(broaderReaches, of, found.withoutFirst());
     }
 
-    /** The classes below a class, and those of its instances and theirs. */
+    /** Returns the classes narrower than a class, and the instances of any of these or of the class itself. */
     ReachableClasses narrower(int of) {
         ReachableClasses known = narrowerReaches.get(of);
         if (known != null) {
@@ -89,14 +89,14 @@ final class Hierarchy {
             int c = found.classAt(i);
             int distance = found.distance(c) + 1;
             for (int edge = instanceClasses.first(c); edge < instanceClasses.first(c + 1); edge++) {
-                // What is narrower than an instance is no instance for that: the way ends here.
+                // A term narrower than an instance is not itself an instance, so the search stops here.
                 found.addNearest(instanceClasses.target(edge), distance);
             }
         }
         return remember(narrowerReaches, of, found.withoutFirst());
     }
 
-    /** All nodes for which a node answers as an advertised one, itself too. */
+    /** Visits every node that the given node matches when advertised, including itself. */
     void forEachAbove(int node, IntConsumer action) {
         BitSet seen = new BitSet();
         Deque<Integer> pending = new ArrayDeque<>();
@@ -105,7 +105,7 @@ final class Hierarchy {
         while (!pending.isEmpty()) {
             spreadUp(pending, seen);
         }
-        // Instances: what the node, or one that is equivalent, is said to be, and all above that.
+        // Add the types of the node and of its equivalents, and everything broader.
         for (int same = seen.nextSetBit(0); same >= 0; same = seen.nextSetBit(same + 1)) {
             if (classOf[same] == classOf[node]) {
                 for (int edge = types.first(same); edge < types.first(same + 1); edge++) {
@@ -134,20 +134,20 @@ final class Hierarchy {
     }
 
     /**
-     * The axioms on a shortest way up: fewest steps between classes, then fewest axioms.
+     * Finds a shortest path upwards: fewest steps between classes, then fewest axioms.
      *
-     * @return labels of the axioms in the order from {@code from} to {@code to}; empty where there is no way
+     * @return the axioms' labels in order from {@code from} to {@code to}; empty if there is no path
      */
     List<Integer> path(int from, int to) {
         return path(from, node -> node == to, false);
     }
 
-    /** The same, where the way may begin with what {@code from} is an instance of. */
+    /** Like {@link #path(int, int)}, but the path may start with a type of {@code from}. */
     List<Integer> pathFromInstance(int from, int to) {
         return path(from, node -> node == to, true);
     }
 
-    /** The same to the nearest node of a kind. */
+    /** Like {@link #path(int, int)}, to the nearest node that satisfies the predicate. */
     List<Integer> pathToNearest(int from, IntPredicate kind) {
         return path(from, kind, false);
     }
@@ -231,7 +231,7 @@ final class Hierarchy {
         return reach;
     }
 
-    /** The edges of a graph between different classes. */
+    /** Condenses a graph to its edges between different classes. */
     private IntGraph betweenClasses(IntGraph graph, boolean reversed) {
         int edges = graph.first(graph.nodes());
         int[] from = new int[edges];

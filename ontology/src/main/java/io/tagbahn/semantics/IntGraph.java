@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-/** A directed graph in compressed rows: who follows a node, and the label of each such edge. */
+/** A directed graph with labelled edges, in compressed sparse row format. */
 final class IntGraph {
 
     private final int[] rows;
     private final int[] targets;
     private final int[] labels;
 
-    /** @param from the first {@code count} edges lead from {@code from[i]} to {@code to[i]} with {@code label[i]} */
+    /**
+     * Creates a graph whose edge {@code i < count} leads from {@code from[i]} to {@code to[i]} with {@code label[i]}.
+     */
     IntGraph(int nodes, int count, int[] from, int[] to, int[] label) {
         rows = new int[nodes + 1];
         targets = new int[count];
@@ -31,7 +33,7 @@ final class IntGraph {
         return rows.length - 1;
     }
 
-    /** The edges of a node are {@code first(node)} up to, and without, {@code first(node + 1)}. */
+    /** The edges of a node range from {@code first(node)}, inclusive, to {@code first(node + 1)}, exclusive. */
     int first(int node) {
         return rows[node];
     }

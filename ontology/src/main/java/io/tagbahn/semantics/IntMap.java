@@ -3,7 +3,7 @@ package io.tagbahn.semantics;
 
 import java.util.Arrays;
 
-/** A map from non-negative ints to ints, by open addressing. Filled by one thread, then only read. */
+/** An open-addressing map from non-negative ints to ints. Written by one thread, then read-only. */
 final class IntMap {
 
     static final int ABSENT = -1;

@@ -13,12 +13,12 @@ import org.apache.jena.riot.RIOT;
 import org.apache.jena.sys.JenaSystem;
 
 /**
- * Jena, started on first use (it takes most of a second) and without a network: in this process its HTTP client
- * refuses whatever part of Jena it is that calls it.
+ * Initializes Jena on first use, which takes most of a second, and disables its network access: Jena's default HTTP
+ * client rejects every request in this process.
  */
 public final class Jena {
 
-    /** Refuses every request before a connection is made. */
+    /** Rejects every request before it connects. */
     static final HttpClient NO_NETWORK =
             HttpClient.newBuilder().proxy(new Refusal()).build();
 
@@ -30,7 +30,7 @@ public final class Jena {
 
     private Jena() {}
 
-    /** Does nothing but run the initialiser above, once. */
+    /** Initializes Jena. Later calls do nothing. */
     public static void start() {}
 
     private static final class Refusal extends ProxySelector {

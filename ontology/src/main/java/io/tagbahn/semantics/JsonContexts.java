@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contexts of a JSON-LD document define, all of them taken together, for the length to which a text may grow that
- * uses them. Definitions may build on one another: with each, the text that is written out gets longer.
+ * Bounds the length to which a JSON-LD term can expand, given all contexts of a document. Definitions can refer to each
+ * other, and each reference lengthens the result.
  */
 final class JsonContexts {
 
@@ -21,18 +21,18 @@ final class JsonContexts {
     private long total;
     private long vocabularyChars;
 
-    /** A definition in some context; a term may have several. */
+    /** Records a definition. A term may have several, in different contexts. */
     void define(String term, String value) {
         definitions.computeIfAbsent(term, unused -> new ArrayList<>(1)).add(value);
         total += value.length();
         if (term.equals(VOCABULARY) && value.indexOf(':') < 0) {
-            vocabularyChars += value.length(); // each such vocabulary is appended to the one before
+            vocabularyChars += value.length(); // a relative vocabulary is appended to the previous one
         }
     }
 
     /**
-     * The most characters that any term may stand for. Where definitions go round in a circle, which in one context is
-     * an error and in several is not, each may come in once.
+     * Returns the maximum length of any expanded term. Cyclic definitions are invalid within one context but valid
+     * across several; then each definition is counted once.
      */
     long longestExpansion() {
         Map<String, Integer> open = new HashMap<>();
@@ -72,10 +72,10 @@ final class JsonContexts {
         return done < definitions.size() ? total : most;
     }
 
-    /** A term that is defined by another and so many characters. */
+    /** A term defined as another term plus this many characters. */
     private record Use(String term, int chars) {}
 
-    /** The term with which a value is written out; null where it stands for itself. */
+    /** Returns the term that a value is expanded with, or null if it needs no expansion. */
     private @Nullable String base(String term, String value) {
         if (definitions.containsKey(value) && !value.equals(term)) {
             return value;

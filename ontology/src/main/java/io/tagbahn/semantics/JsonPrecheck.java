@@ -5,15 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A look at JSON before the JSON-LD parser sees it: refuses nesting deeper than the stack, strings that are not Unicode,
- * which that parser would take, and contexts by which it would make much out of little.
+ * Checks JSON before the JSON-LD parser reads it. Rejects nesting that would overflow the stack, strings that are not
+ * valid Unicode (which that parser accepts), and contexts that would expand a small document into a huge one.
  */
 final class JsonPrecheck {
 
     private static final int NONE = -1;
-    /** {@code "@context"} with each character written as an escape. */
+    /** Length of {@code "@context"} with every character escaped. */
     private static final int CONTEXT_WRITTEN_MAX = 2 + 6 * 8;
-    /** Texts in contexts that need no closer look: prefixes are rarely longer. */
+    /** Context strings up to this length are always accepted; prefixes are rarely longer. */
     private static final int CONTEXT_CHARS_USUAL = 200;
 
     private JsonPrecheck() {}
@@ -21,10 +21,10 @@ final class JsonPrecheck {
     static void check(String text, int nestingMax) {
         int nesting = 0;
         int at = 0;
-        int contextNesting = NONE; // of the value of the outermost @context that this is in
+        int contextNesting = NONE; // nesting level of the outermost enclosing @context value
         boolean isContextNext = false;
         JsonContexts contexts = new JsonContexts();
-        Deque<String> keys = new ArrayDeque<>(); // of the objects that this is in, within a context
+        Deque<String> keys = new ArrayDeque<>(); // keys of the enclosing objects within a context
         long longestOfContexts = 0;
         long strings = 0;
         while (at < text.length()) {
@@ -38,8 +38,8 @@ final class JsonPrecheck {
                         throw BadDocument.at(
                                 text,
                                 at,
-                                "a text of " + longestOfContexts + " characters in a context; "
-                                        + OntologyLimits.IRI_CHARS_MAX + " are the most");
+                                "a string of " + longestOfContexts + " characters in a context exceeds the limit of "
+                                        + OntologyLimits.IRI_CHARS_MAX);
                     }
                 } else {
                     isContextNext = isContextKey(text, at, end);
@@ -74,14 +74,14 @@ final class JsonPrecheck {
         longestOfContexts = Math.max(longestOfContexts, contexts.longestExpansion());
         long charsMax = OntologyLimits.iriCharsMax(text.length());
         if (longestOfContexts * strings > charsMax && longestOfContexts > CONTEXT_CHARS_USUAL) {
-            throw BadDocument.anywhere("a context has a text of " + longestOfContexts
-                    + " characters when written out, and the document "
-                    + strings + " texts, which may begin with it: written out they could have more than " + charsMax
-                    + " characters, which is the most for a document of its length");
+            throw BadDocument.anywhere(
+                    "a context term expands to " + longestOfContexts + " characters, and the document has " + strings
+                            + " strings that may use it; expanded, they could have more than " + charsMax
+                            + " characters, the limit for a document of this size");
         }
     }
 
-    /** Takes a string of a context for the key of what follows, or for the definition of the key before it. */
+    /** Records a string within a context, as a key or as the definition of the current key. */
     private static void note(JsonContexts contexts, Deque<String> keys, String text, int start, int end) {
         String string = unescaped(text, start, end);
         int after = end;
@@ -94,7 +94,7 @@ final class JsonPrecheck {
             return;
         }
         String term = "";
-        for (String key : keys) { // an @id defines the term whose object it is in
+        for (String key : keys) { // an @id defines the term of its enclosing object
             term = key;
             if (!key.isEmpty() && !key.equals("@id")) {
                 break;
@@ -124,7 +124,7 @@ final class JsonPrecheck {
         return place < 0 ? escaped : "\b\f\n\r\t".charAt(place);
     }
 
-    /** Whether a string is {@code @context}, however it is written. */
+    /** Returns whether a string is {@code @context} after unescaping. */
     private static boolean isContextKey(String text, int start, int end) {
         if (end - start > CONTEXT_WRITTEN_MAX) {
             return false;
@@ -146,7 +146,7 @@ final class JsonPrecheck {
             boolean low = unit >= Character.MIN_LOW_SURROGATE && unit <= Character.MAX_LOW_SURROGATE;
             if (low != highSurrogateAt >= 0) {
                 int bad = low ? at : highSurrogateAt;
-                throw BadDocument.at(text, bad, "half of a surrogate pair, which stands for no Unicode character");
+                throw BadDocument.at(text, bad, "a lone surrogate, which is not valid Unicode");
             }
             boolean high = unit >= Character.MIN_HIGH_SURROGATE && unit <= Character.MAX_HIGH_SURROGATE;
             highSurrogateAt = high ? at : -1;
@@ -155,7 +155,7 @@ final class JsonPrecheck {
                 return at;
             }
         }
-        throw BadDocument.at(text, start, "a string that does not end");
+        throw BadDocument.at(text, start, "unterminated string");
     }
 
     private static int unit(String text, int backslash) {

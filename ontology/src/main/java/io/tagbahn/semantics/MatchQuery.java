@@ -6,25 +6,25 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.TagPattern;
 
 /**
- * A question to a {@link TagIndex}.
+ * A semantic query against a {@link TagIndex}.
  *
- * @param subjects for a concept: whether statements whose subject matches are found as well
- * @param explain whether matches carry the axioms that led to them
- * @param limit most matches to return, best first
+ * @param subjects for a concept pattern, whether to also match statements by their subject
+ * @param explain whether each match includes the axioms that led to it
+ * @param limit maximum number of matches, best first; 1 to 100,000
  */
 public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, boolean explain, int limit) {
 
     public static final int LIMIT_DEFAULT = 10_000;
     public static final int LIMIT_MAX = 100_000;
 
-    /** @throws InvalidArgument with field {@code limit} */
+    /** @throws InvalidArgument with field {@code limit} if the limit is out of range */
     public MatchQuery {
         if (limit < 1 || limit > LIMIT_MAX) {
-            throw new InvalidArgument("limit", limit + " is not within 1.." + LIMIT_MAX);
+            throw new InvalidArgument("limit", "must be between 1 and " + LIMIT_MAX + ", got " + limit);
         }
     }
 
-    /** What the pattern asks for or a kind of it, without explanations. */
+    /** Returns a query for the pattern or anything narrower, with the default limit and no explanations. */
     public static MatchQuery of(TagPattern pattern) {
         return new MatchQuery(pattern, MatchMode.SPECIALISE, false, false, LIMIT_DEFAULT);
     }

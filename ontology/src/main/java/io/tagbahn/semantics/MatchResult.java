@@ -5,11 +5,11 @@ import io.tagbahn.model.Match;
 import java.util.List;
 
 /**
- * The answer of a {@link TagIndex}.
+ * The result of a query against a {@link TagIndex}.
  *
- * @param matches best first, and no more than the limit
- * @param diagnostics for people: unknown terms, near misses
- * @param nearMisses those of the diagnostics that tell what would match in another mode
+ * @param matches the matches, best first, up to the query's limit
+ * @param diagnostics human-readable hints, such as unknown terms and near misses
+ * @param nearMisses the diagnostics that say what would match in another mode
  */
 public record MatchResult(List<Match> matches, List<String> diagnostics, List<String> nearMisses) {
 

@@ -14,7 +14,7 @@ import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 import org.jspecify.annotations.Nullable;
 
-/** A document that was read: what it says, under the IRI where it was put. Never changes. */
+/** A parsed ontology document and the IRI under which it was uploaded. Immutable. */
 public final class Ontology {
 
     private static final Set<Node> CONCEPT_TYPES =
@@ -71,7 +71,7 @@ public final class Ontology {
         List<String> all = new ArrayList<>(parserWarnings);
         for (String imported : imports) {
             all.add("imports <" + imported
-                    + ">, which is not followed: put it under that IRI as a document of its own");
+                    + ">, which is not followed: upload it as a separate document under that IRI");
         }
         this.warnings = List.copyOf(all);
     }
@@ -89,17 +89,17 @@ public final class Ontology {
         this.warnings = of.warnings;
     }
 
-    /** The same without its triples: what a closure needs of it, in a fraction of the memory. */
+    /** Returns a copy without the triples. It has everything that a closure needs, in a fraction of the memory. */
     public Ontology condensed() {
         return new Ontology(this);
     }
 
-    /** The IRI under which the document is put, and its base. */
+    /** Returns the IRI under which the document was uploaded, which is also its base IRI. */
     public Iri iri() {
         return iri;
     }
 
-    /** SHA-256 of the document's bytes, in hex. */
+    /** Returns the SHA-256 of the document's bytes, in hex. */
     public String contentHash() {
         return contentHash;
     }
@@ -108,27 +108,27 @@ public final class Ontology {
         return triples;
     }
 
-    /** Classes and SKOS concepts that the document declares. */
+    /** Returns the number of classes and SKOS concepts that the document declares. */
     public int concepts() {
         return concepts;
     }
 
-    /** Properties that the document declares. */
+    /** Returns the number of properties that the document declares. */
     public int properties() {
         return properties;
     }
 
-    /** What the document imports; none of it was fetched. */
+    /** Returns the document's {@code owl:imports}. They are never fetched. */
     public List<String> imports() {
         return imports;
     }
 
-    /** What the document calls itself: the IRIs that it declares as ontologies. */
+    /** Returns the IRIs that the document declares as {@code owl:Ontology}. */
     public List<String> names() {
         return names;
     }
 
-    /** For people: what is odd about the document. */
+    /** Returns human-readable parser warnings and notes about imports. */
     public List<String> warnings() {
         return warnings;
     }
@@ -137,7 +137,11 @@ public final class Ontology {
         return stated;
     }
 
-    /** All triples, which nobody may change; not kept of a condensed document. */
+    /**
+     * Returns all triples. The graph must not be modified.
+     *
+     * @throws IllegalStateException if this ontology is {@linkplain #condensed condensed}
+     */
     public Graph graph() {
         if (graph == null) {
             throw new IllegalStateException("the triples of " + iri + " are not kept");

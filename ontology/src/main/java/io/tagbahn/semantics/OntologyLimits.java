@@ -2,42 +2,43 @@
 package io.tagbahn.semantics;
 
 /**
- * How much one document may ask for.
+ * The limits for parsing one ontology document.
  *
- * @param bytesMax size of the document
- * @param triplesMax statements in it
- * @param nestingMax brackets within brackets (Turtle, JSON-LD) or elements within elements (RDF/XML, 100 at the most); the parsers of
- *     Turtle and JSON-LD recurse, and overflow a default stack at some thousands
+ * @param bytesMax maximum size of the document
+ * @param triplesMax maximum number of triples
+ * @param nestingMax maximum nesting of brackets (Turtle, JSON-LD) or elements (RDF/XML, capped at 100). The Turtle and
+ *     JSON-LD parsers are recursive and overflow a default stack at a few thousand levels
  */
 public record OntologyLimits(int bytesMax, int triplesMax, int nestingMax) {
 
-    /** Most levels that a parser has stack for. */
+    /** The highest allowed {@code nestingMax}, which is safe for the parsers' stack. */
     public static final int NESTING_CEILING = 500;
 
-    /** Most characters of one IRI, once prefixes are written out: longer ones fit into no tag. */
+    /** Maximum length of an IRI after prefix expansion. A longer one would not fit in a tag. */
     public static final int IRI_CHARS_MAX = 8_192;
 
-    /** All IRIs of a document, written out, may have this many times the characters of the document. */
+    /** The expanded IRIs of a document may total this many times its length. */
     private static final long IRI_CHARS_PER_CHAR = 8;
 
-    /** What is allowed to short documents as well, most of which may be prefixes. */
+    /** The minimum allowance, because a short document may consist mostly of prefixed names. */
     private static final long IRI_CHARS_LEAST = 1 << 20;
 
     public static final OntologyLimits DEFAULT = new OntologyLimits(64 << 20, 5_000_000, 250);
 
     public OntologyLimits {
         if (bytesMax < 1) {
-            throw new IllegalArgumentException("bytesMax " + bytesMax + " < 1");
+            throw new IllegalArgumentException("bytesMax must be at least 1, got " + bytesMax);
         }
         if (triplesMax < 1) {
-            throw new IllegalArgumentException("triplesMax " + triplesMax + " < 1");
+            throw new IllegalArgumentException("triplesMax must be at least 1, got " + triplesMax);
         }
         if (nestingMax < 1 || nestingMax > NESTING_CEILING) {
-            throw new IllegalArgumentException("nestingMax " + nestingMax + " is not within 1.." + NESTING_CEILING);
+            throw new IllegalArgumentException(
+                    "nestingMax must be between 1 and " + NESTING_CEILING + ", got " + nestingMax);
         }
     }
 
-    /** Most characters of all IRIs of a document of so many characters: a few letters may stand for a long prefix. */
+    /** Returns the maximum total length of a document's expanded IRIs. A few letters can stand for a long prefix. */
     static long iriCharsMax(int documentChars) {
         return Math.max(IRI_CHARS_LEAST, IRI_CHARS_PER_CHAR * documentChars);
     }

@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What is odd about a document in the light of all of them: terms that none defines, circles, and classes under two that are
- * said to have nothing in common. None of it changes what matches.
+ * Finds likely mistakes in a document, given all ontologies: undefined terms, cycles, and terms under two disjoint
+ * classes. The findings do not affect matching.
  */
 final class OntologyLint {
 
-    /** Most that are told of one kind. */
+    /** Maximum warnings of one kind. */
     static final int EACH_MAX = 5;
 
-    /** Terms that are looked at for contradictions, over all pairs of classes; what is left then is not looked at. */
+    /** Maximum terms visited over all disjoint pairs. Remaining pairs are not checked. */
     private static final int CONTRADICTION_STEPS_MAX = 20_000_000;
 
     private final Closure closure;
@@ -48,8 +48,7 @@ final class OntologyLint {
             }
         }
         if (!unknown.isEmpty()) {
-            found.add("names " + unknown.size() + " terms that no ontology says anything about, such as "
-                    + listed(unknown));
+            found.add("uses " + unknown.size() + " terms that no ontology defines, such as " + listed(unknown));
         }
     }
 
@@ -70,9 +69,9 @@ final class OntologyLint {
         }
         circles.values().stream()
                 .limit(EACH_MAX)
-                .forEach(members -> found.add("a circle: " + members.size()
+                .forEach(members -> found.add("a cycle: " + members.size()
                         + " terms are narrower than each other and count as equivalent, " + listed(members)));
-        more(circles.size(), "circles");
+        more(circles.size(), "cycles");
     }
 
     private void contradictions() {
@@ -89,7 +88,7 @@ final class OntologyLint {
                 both.retainAll(closure.namesUnder(other));
                 if (!both.isEmpty() && count++ < EACH_MAX) {
                     found.add(listed(both) + " " + (both.size() == 1 ? "is" : "are") + " under both <" + pairs.getKey()
-                            + "> and <" + name + ">, which are said to have nothing in common (owl:disjointWith)");
+                            + "> and <" + name + ">, which are declared disjoint (owl:disjointWith)");
                 }
             }
         }

@@ -28,15 +28,14 @@ import org.apache.jena.sparql.core.Quad;
 import org.apache.jena.sparql.graph.GraphFactory;
 
 /**
- * The only door through which RDF text comes in.
+ * Parses untrusted RDF documents. All ontology text enters through this class.
  *
- * <p>A document is hostile until it was read: it comes as bytes, its syntax is what the caller says and not what it
- * looks like, nothing that it names is fetched or opened, its size, triples, nesting and entities are bounded, and it is
- * taken whole or not at all.
+ * <p>The caller states the syntax; it is never guessed. Nothing that a document refers to is fetched or opened. Size,
+ * triples, nesting and entities are limited, and a document is accepted completely or not at all.
  */
 public final class OntologyParser {
 
-    /** Most warnings that are kept of one document. */
+    /** Maximum warnings kept per document. */
     static final int WARNINGS_MAX = 100;
 
     private final OntologyLimits limits;
@@ -50,10 +49,11 @@ public final class OntologyParser {
     }
 
     /**
-     * Reads a document.
+     * Parses a document.
      *
-     * @param iri under which it is put; its relative IRIs are resolved against it
-     * @throws InvalidArgument with field {@code document}; the reason begins with line and column where they are known
+     * @param iri the document's IRI, against which relative IRIs are resolved
+     * @throws InvalidArgument with field {@code document} if it is invalid; the reason starts with the line and column,
+     *     if known
      */
     public Ontology parse(Iri iri, RdfFormat format, byte[] document) {
         if (document.length > limits.bytesMax()) {
@@ -67,10 +67,10 @@ public final class OntologyParser {
     }
 
     /**
-     * Reads a document from a stream, and no more of it than the limit; the stream stays open.
+     * Parses a document from a stream, stopping at the size limit. The stream is not closed.
      *
-     * @throws InvalidArgument as the method above
-     * @throws IOException as the stream does
+     * @throws InvalidArgument as {@link #parse(Iri, RdfFormat, byte[])} does
+     * @throws IOException if the stream fails
      */
     public Ontology parse(Iri iri, RdfFormat format, InputStream document) throws IOException {
         byte[] bytes = document.readNBytes(limits.bytesMax());
@@ -101,7 +101,7 @@ public final class OntologyParser {
                     .errorHandler(complaints)
                     .httpClient(Jena.NO_NETWORK)
                     .streamManager(new StreamManager())
-                    // Options collect what was loaded: they are made anew for each document.
+                    // The options cache loaded contexts, so each document gets new ones.
                     .set(LangJSONLD11.JSONLD_OPTIONS, jsonLdOptions())
                     .build()
                     .parse(sink);
@@ -111,7 +111,7 @@ public final class OntologyParser {
         return new Ontology(iri, sha256(document), sink.graph, complaints.warnings());
     }
 
-    /** The document's characters, after a look for what Jena's parsers would take, fetch or die of. */
+    /** Decodes the document and rejects input that Jena's parsers would wrongly accept, fetch or crash on. */
     private String harmlessText(RdfFormat format, byte[] document) {
         if (format == RdfFormat.RDF_XML) {
             return XmlPrecheck.check(document, limits.nestingMax());
@@ -148,7 +148,7 @@ public final class OntologyParser {
         return new JsonLdOptions((uri, options) -> {
             throw new JsonLdError(
                     JsonLdErrorCode.LOADING_REMOTE_CONTEXT_FAILED,
-                    "'" + uri + "' lies outside the document (nothing is fetched)");
+                    "'" + uri + "' is outside the document (nothing is fetched)");
         });
     }
 
@@ -169,7 +169,7 @@ public final class OntologyParser {
         }
     }
 
-    /** Takes the triples, up to a limit. */
+    /** Collects triples up to the limit. */
     private static final class Sink extends StreamRDFBase implements StreamRDF {
 
         private final Graph graph = GraphFactory.createDefaultGraph();
@@ -197,12 +197,12 @@ public final class OntologyParser {
                 triple(quad.asTriple());
             } else if (!hasNamedGraphs) {
                 hasNamedGraphs = true;
-                complaints.warning("the named graphs in the document are left out", -1, -1);
+                complaints.warning("the named graphs in the document are ignored", -1, -1);
             }
         }
     }
 
-    /** Keeps warnings, and stops at the first error. */
+    /** Collects warnings and throws on the first error. */
     private static final class Complaints implements ErrorHandler {
 
         private final List<String> warnings = new ArrayList<>();

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-/** Which of a document's axioms apply. The reserved vocabularies are out of reach in any case. */
+/** Selects which of a document's axioms apply. Axioms that redefine rdf, rdfs, owl or xsd terms never do. */
 public enum OntologyScope {
-    /** All; those about terms of other ontologies are reported. */
+    /** All axioms apply. Those about other ontologies' terms are reported. */
     EVERYTHING,
-    /** Those that put a term of the document's own namespace under another; the rest is left out and reported. */
+    /** Only axioms that narrow a term of the document's own namespace apply. The others are ignored and reported. */
     OWN_NAMESPACE
 }

@@ -3,10 +3,10 @@ package io.tagbahn.semantics;
 
 import java.util.Arrays;
 
-/** What a query asks for at one position: anything, or a class and those narrower and broader than it. */
+/** The query's condition on one position of a tag: a wildcard, or a class with its narrower and broader classes. */
 final class PositionFilter {
 
-    /** Matches whatever stands there. */
+    /** The wildcard. */
     static final PositionFilter ANYTHING =
             new PositionFilter(IntMap.ABSENT, ReachableClasses.NOTHING, ReachableClasses.NOTHING);
 
@@ -14,7 +14,7 @@ final class PositionFilter {
     private final ReachableClasses narrower;
     private final ReachableClasses broader;
 
-    /** @param exact negative where no tag of the segment can have it */
+    /** @param exact the requested class; negative if no tag of the segment can have it */
     PositionFilter(int exact, ReachableClasses narrower, ReachableClasses broader) {
         this.exact = exact;
         this.narrower = narrower;
@@ -29,17 +29,17 @@ final class PositionFilter {
         return this == ANYTHING || advertised == exact;
     }
 
-    /** Steps from an advertised class up to the one that is asked for; -1 where it isn't narrower. */
+    /** Returns the steps from an advertised class up to the requested one, or -1 if it is not narrower. */
     int stepsUp(int advertised) {
         return narrower.distance(advertised);
     }
 
-    /** Steps from the class that is asked for up to an advertised one; -1 where it isn't broader. */
+    /** Returns the steps from the requested class up to an advertised one, or -1 if it is not broader. */
     int stepsDown(int advertised) {
         return broader.distance(advertised);
     }
 
-    /** The slots of all classes that may match, of all in which tags stand at this position. */
+    /** Returns the slots of all classes in the postings that may match. */
     int[] slots(Postings postings) {
         int reach = 1 + narrower.size() + broader.size();
         int[] slots = new int[Math.min(reach, postings.slots())];
@@ -65,7 +65,7 @@ final class PositionFilter {
         }
         for (int i = 0; i < broader.size(); i++) {
             slot = postings.slotOf(broader.classAt(i));
-            // An instance that is also broader than its class is on both sides.
+            // A term can be both an instance of a class and broader than it. Add it only once.
             if (slot >= 0 && narrower.distance(broader.classAt(i)) < 0) {
                 slots[count++] = slot;
             }

@@ -4,10 +4,13 @@ package io.tagbahn.semantics;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/** For each class that occurs at one position, the tags in which it does, in ascending order. */
+/** The posting lists of one position: for each class, the ids of its tags in ascending order. */
 final class Postings {
 
-    /** Of classes that ontologies know: a query looks up thousands of these, and of the others one. */
+    /**
+     * A hash index of the classes known to ontologies. A query looks up thousands of these, but at most one unknown
+     * class.
+     */
     private final IntMap slotOfKnown = new IntMap(4);
 
     private final int known;
@@ -18,8 +21,8 @@ final class Postings {
     private final int[] tags;
 
     /**
-     * @param classOfTag the class at the position, or a negative number where the tag has no such position
-     * @param known classes below this one are those of ontologies
+     * @param classOfTag each tag's class at this position; negative if the tag has no such position
+     * @param known class numbers below this one belong to ontologies
      */
     Postings(int[] classOfTag, int known) {
         this.known = known;
@@ -48,7 +51,7 @@ final class Postings {
         }
     }
 
-    /** Different classes that occur. */
+    /** Returns the number of distinct classes. */
     int slots() {
         return classes.length;
     }
@@ -57,7 +60,7 @@ final class Postings {
         return classes[slot];
     }
 
-    /** Where a class is kept; negative where it doesn't occur. */
+    /** Returns a class's slot, or a negative number if it does not occur. */
     int slotOf(int someClass) {
         return someClass < known ? slotOfKnown.get(someClass) : Arrays.binarySearch(classes, someClass);
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A syntax in which an ontology may come. */
+/** A supported RDF syntax for ontology documents. */
 public enum RdfFormat {
     TURTLE("text/turtle", List.of("ttl")),
     N_TRIPLES("application/n-triples", List.of("nt")),
@@ -15,7 +15,7 @@ public enum RdfFormat {
 
     private final String mediaType;
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> extensions;
 
     RdfFormat(String mediaType, List<String> extensions) {
@@ -27,12 +27,16 @@ public enum RdfFormat {
         return mediaType;
     }
 
-    /** Endings of file names, without the dot; the usual one comes first. */
+    /** Returns the file extensions, without the dot, most common first. */
     public List<String> extensions() {
         return extensions;
     }
 
-    /** @throws InvalidArgument with field {@code mediaType}, listing the media types that are known */
+    /**
+     * Returns the format of a media type, ignoring case and parameters.
+     *
+     * @throws InvalidArgument with field {@code mediaType} if it is not supported
+     */
     public static RdfFormat ofMediaType(String mediaType) {
         int semicolon = mediaType.indexOf(';');
         String bare = (semicolon < 0 ? mediaType : mediaType.substring(0, semicolon)).strip();
@@ -43,11 +47,11 @@ public enum RdfFormat {
         }
         throw new InvalidArgument(
                 "mediaType",
-                "'" + mediaType + "' is none of text/turtle, application/n-triples, application/rdf+xml, "
-                        + "application/ld+json");
+                "must be one of text/turtle, application/n-triples, "
+                        + "application/rdf+xml, application/ld+json, got '" + mediaType + "'");
     }
 
-    /** What the ending of a file's name says. */
+    /** Returns the format that a file name's extension indicates, if any. */
     public static Optional<RdfFormat> ofFileName(String name) {
         String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         for (RdfFormat format : values()) {

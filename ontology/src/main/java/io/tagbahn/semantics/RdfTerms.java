@@ -12,15 +12,15 @@ import org.apache.jena.riot.system.FactoryRDFStd;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes nodes of the terms of one document: an IRI that the registry would not take as a tag is none here either,
- * and blank nodes are numbered in the order of the document, so that every reading gives the same names.
+ * Creates the Jena nodes of one document. Rejects IRIs that would be invalid as tags, and numbers blank nodes in
+ * document order, so that every parse gives the same names.
  */
 final class RdfTerms extends FactoryRDFStd {
 
-    /** Most IRIs that are remembered as checked; beyond it they are checked again. */
+    /** Maximum size of the cache of validated IRIs. Further IRIs are validated each time. */
     private static final int CHECKED_MAX = 200_000;
 
-    /** Of an IRI that is too long, so much is told. */
+    /** Characters of an overlong IRI to show in the error. */
     private static final int TOLD_CHARS = 100;
 
     private final long iriCharsMax;
@@ -30,12 +30,12 @@ final class RdfTerms extends FactoryRDFStd {
     private long iriChars;
     private @Nullable BadIri refused;
 
-    /** @param iriCharsMax characters of all IRIs together */
+    /** @param iriCharsMax maximum total length of all IRIs */
     RdfTerms(long iriCharsMax) {
         this.iriCharsMax = iriCharsMax;
     }
 
-    /** The first IRI that was refused, which a parser may have turned into an exception of its own. */
+    /** The first rejected IRI. It is recorded because a parser may replace the exception with its own. */
     record BadIri(String iri, String reason) {}
 
     @Nullable
@@ -69,16 +69,16 @@ final class RdfTerms extends FactoryRDFStd {
                     iri.substring(0, TOLD_CHARS),
                     new InvalidArgument(
                             "iri",
-                            "begins an IRI of " + iri.length() + " characters; " + OntologyLimits.IRI_CHARS_MAX
-                                    + " are the most"));
+                            "begins an IRI of " + iri.length() + " characters, which exceeds the limit of "
+                                    + OntologyLimits.IRI_CHARS_MAX));
         }
         if (iriChars > iriCharsMax) {
             throw refuse(
                     iri,
                     new InvalidArgument(
                             "iri",
-                            "is one too many: written out, the IRIs of the document have more than " + iriCharsMax
-                                    + " characters together, which is the most for one of its length"));
+                            "is one IRI too many: expanded, the document's IRIs have more than " + iriCharsMax
+                                    + " characters in total, the limit for a document of this size"));
         }
     }
 

@@ -3,7 +3,9 @@ package io.tagbahn.semantics;
 
 import java.util.Arrays;
 
-/** The classes that lie on one side of a class, nearest first, without itself; and how far away each is. */
+/**
+ * The classes reachable from one class in one direction, nearest first, with their distances. Excludes the start class.
+ */
 final class ReachableClasses {
 
     static final ReachableClasses NOTHING = new ReachableClasses(new int[0], new IntMap(0));
@@ -24,12 +26,12 @@ final class ReachableClasses {
         return classes[i];
     }
 
-    /** Axiom steps to a class; -1 where it isn't on this side. */
+    /** Returns the steps to a class, or -1 if it is not reachable. */
     int distance(int toClass) {
         return distances.get(toClass);
     }
 
-    /** Collects a reach in the order of growing distance. */
+    /** Collects classes in order of increasing distance. */
     static final class Builder {
 
         private int[] found = new int[16];
@@ -48,7 +50,7 @@ final class ReachableClasses {
             return true;
         }
 
-        /** Adds a class, or shortens the way to it. */
+        /** Adds a class, or lowers its distance. */
         void addNearest(int reached, int distance) {
             if (!add(reached, distance) && distances.get(reached) > distance) {
                 distances.put(reached, distance);
@@ -67,7 +69,7 @@ final class ReachableClasses {
             return distances.get(reached);
         }
 
-        /** All that was added, without what it began with. */
+        /** Builds the result, omitting the start class. */
         ReachableClasses withoutFirst() {
             if (size <= 1) {
                 return NOTHING;

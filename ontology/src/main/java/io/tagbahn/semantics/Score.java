@@ -5,9 +5,10 @@ import io.tagbahn.model.Degree;
 import io.tagbahn.model.MatchMode;
 
 /**
- * How well a tag matches, in one number that sorts best first: degree, steps, tag, and the way in which it matched.
+ * Packs the quality of a match into a long that sorts best first.
  *
- * <p>Bits from the top: 3 degree, 28 steps, 31 tag, 1 way.
+ * <p>From the most significant bit: degree (3 bits), steps (28), tag id (31), and whether the tag matched
+ * {@linkplain #isOtherWay the other way} (1).
  */
 final class Score {
 
@@ -33,7 +34,7 @@ final class Score {
         return (int) (score & 0xFFFFFFFFL) >>> 1;
     }
 
-    /** The place of a degree in {@link #DEGREES}, best first. */
+    /** Returns a degree's index in {@link #DEGREES}. */
     private static long rank(Degree degree) {
         return switch (degree) {
             case EXACT -> 0;
@@ -43,17 +44,17 @@ final class Score {
         };
     }
 
-    /** Swapped for a statement, by its subject for a concept. */
+    /** Returns whether a statement pattern matched swapped, or a concept pattern matched a statement's subject. */
     static boolean isOtherWay(long score) {
         return (score & 1) == 1;
     }
 
-    /** The score of another tag that matches in the same way as tag 0. */
+    /** Inserts a tag id into a score that was computed for tag 0. */
     static long ofTag(long score, int tag) {
         return score | (long) tag << 1;
     }
 
-    /** The score of tag 0 with one position. */
+    /** Scores a single position, for tag 0. */
     static long one(PositionFilter side, int advertised, MatchMode mode, boolean otherWay) {
         if (side.isExact(advertised)) {
             return of(Degree.EXACT, 0, 0, otherWay);
@@ -66,7 +67,7 @@ final class Score {
         return down >= 0 && mode != MatchMode.SPECIALISE ? of(Degree.GENERALISES, down, 0, otherWay) : NONE;
     }
 
-    /** The score of a statement over its three positions. */
+    /** Scores a statement over its three positions. */
     static long three(PositionFilter[] sides, int[] advertised, MatchMode mode, int tag, boolean otherWay) {
         boolean exact = true;
         boolean narrower = true;

@@ -12,8 +12,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Some tags of an index in the order of their spelling, with postings for each position. Immutable; the tags that were
- * taken out since it was made are marked in a copy.
+ * An immutable part of a {@link TagIndex}: tags sorted by spelling, with postings for each position. Removing tags
+ * returns a copy that marks them as deleted.
  */
 final class Segment {
 
@@ -28,7 +28,7 @@ final class Segment {
     private final Postings predicates;
     private final Postings objects;
 
-    /** The class at each position of each tag. Terms that the closure has no node for get classes of this segment. */
+    /** The class at each position of each tag. Terms unknown to the closure get classes local to this segment. */
     private static final class Columns {
         private final int[] concept;
         private final int[] subject;
@@ -48,7 +48,7 @@ final class Segment {
         }
     }
 
-    /** @param sorted canonical spellings of IRIs and statements in the order of {@link Tag#SPELLING_ORDER}, none twice */
+    /** @param sorted distinct canonical spellings of IRIs and statements, in {@link Tag#SPELLING_ORDER} */
     Segment(Closure closure, List<String> sorted) {
         this.closure = closure;
         this.tags = sorted.toArray(new String[0]);
@@ -90,7 +90,7 @@ final class Segment {
         return tags.length;
     }
 
-    /** The number of a tag that is here; negative where it isn't. */
+    /** Returns a tag's id, or a negative number if it is absent or deleted. */
     int find(String spelling) {
         int i = Arrays.binarySearch(tags, spelling, Tag.SPELLING_ORDER);
         return i >= 0 && !gone.get(i) ? i : -1;
@@ -104,7 +104,7 @@ final class Segment {
         return gone.get(id);
     }
 
-    /** The scores of all tags that match, best first. */
+    /** Returns the scores of all matching tags, best first. */
     long[] match(MatchQuery query) {
         Scores scores = new Scores();
         if (query.pattern() instanceof TagPattern.Concept concept) {
@@ -121,7 +121,7 @@ final class Segment {
 
     private void scan(PositionFilter side, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
         for (int slot : side.slots(postings)) {
-            // All tags of a slot have one class, and so one degree and distance.
+            // All tags of a slot share a class, and therefore a degree and distance.
             long score = Score.one(side, postings.classAt(slot), mode, otherWay);
             if (score == Score.NONE) {
                 continue;
@@ -148,7 +148,7 @@ final class Segment {
         }
     }
 
-    /** Walks the shortest of the posting lists and looks at the other two positions of each statement in it. */
+    /** Walks the position with the shortest posting lists, and checks the other two positions of each statement. */
     private void statements(PositionFilter[] sides, MatchMode mode, boolean swapped, Scores scores) {
         Postings[] postings = {subjects, predicates, objects};
         int[] slots = {};
@@ -184,7 +184,7 @@ final class Segment {
         }
     }
 
-    /** A literal cannot be a subject; and where the predicate is open, one must exist that says the same swapped. */
+    /** A literal cannot become a subject. With a wildcard predicate, a named inverse must exist. */
     private boolean maySwap(int tag, PositionFilter predicate) {
         return !columns.literals.get(tag)
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));
@@ -226,7 +226,11 @@ final class Segment {
                 ReachableClasses.NOTHING);
     }
 
-    /** A canonical spelling needs no parser: it is a bare IRI or {@code <s> <p> o}, and no IRI holds a bracket. */
+    /**
+     * A canonical spelling needs no parser: it is a bare IRI or {@code <s>
+     *
+     * <p> o}, and IRIs contain no angle brackets.
+     */
     private void fill(int id) {
         String tag = tags[id];
         if (tag.charAt(0) != '<') {
@@ -264,7 +268,7 @@ final class Segment {
                 : closure.predicates().classes() + columns.ownTerms.number(term, id, start);
     }
 
-    /** Scores as they are found; a tag that matched in two ways keeps the better one. */
+    /** Collects scores. A tag that matches both ways keeps the better score. */
     private static final class Scores {
 
         private long[] found = new long[32];

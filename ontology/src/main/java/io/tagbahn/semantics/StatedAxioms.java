@@ -20,13 +20,13 @@ import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * What a document states that matters for matching and for telling what is odd: a small part of its triples.
+ * The small part of a document's triples that matching and linting need.
  *
- * @param axioms of the kinds that are used, in no order
- * @param subjects IRIs of which the document says something
- * @param domains of properties: IRIs of classes
- * @param ranges of properties: IRIs of classes and datatypes
- * @param disjoint pairs of classes that have nothing in common, the lesser IRI first
+ * @param axioms the axioms used for matching, in no particular order
+ * @param subjects the IRIs that occur as subjects
+ * @param domains class IRIs by property
+ * @param ranges class and datatype IRIs by property
+ * @param disjoint pairs of disjoint classes, keyed by the smaller IRI
  */
 record StatedAxioms(
         List<Axiom> axioms,
@@ -101,7 +101,7 @@ record StatedAxioms(
         return node.isBlank() ? "_:" + node.getBlankNodeLabel() : node.getURI();
     }
 
-    /** The members of an RDF list, however it is linked: also one with cycles or with two tails ends. */
+    /** Returns the members of an RDF list. Terminates even if the list is cyclic or branches. */
     private static Set<Node> parts(Graph graph, Node list) {
         Set<Node> parts = new HashSet<>();
         Set<Node> seen = new HashSet<>();
@@ -124,7 +124,7 @@ record StatedAxioms(
         return objects;
     }
 
-    /** The pairs of IRIs between which a predicate stands. */
+    /** Returns the pairs of IRIs that a predicate connects. */
     private static Map<String, Set<String>> pairs(Graph graph, Node predicate) {
         Map<String, Set<String>> pairs = new TreeMap<>();
         for (Triple triple : graph.find(Node.ANY, predicate, Node.ANY).toList()) {

@@ -4,8 +4,8 @@ package io.tagbahn.semantics;
 import java.util.Arrays;
 
 /**
- * The strongly connected components of a graph (R. Tarjan, 1972), without recursion: a chain may be as long as memory
- * allows.
+ * Tarjan's algorithm (1972) for strongly connected components. It is iterative, so only memory limits the length of a
+ * chain.
  */
 final class StronglyConnectedComponents {
 
@@ -34,7 +34,7 @@ final class StronglyConnectedComponents {
         Arrays.fill(order, -1);
     }
 
-    /** The component of each node; components are numbered 0 and up without gaps. */
+    /** Returns each node's component, numbered consecutively from 0. */
     static int[] of(IntGraph graph) {
         StronglyConnectedComponents components = new StronglyConnectedComponents(graph);
         for (int node = 0; node < graph.nodes(); node++) {

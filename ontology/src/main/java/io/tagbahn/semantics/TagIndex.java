@@ -16,18 +16,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A set of tags, ready to be matched against a closure. Immutable: changes make a new index that shares what did not
- * change, at a cost that grows with the change and only with the logarithm of the whole.
+ * An index that matches a set of tags against a {@link Closure}. Immutable and thread-safe.
  *
- * <p>Plain names are left out: they have no meaning, and no semantic query finds them.
+ * <p>An update returns a new index that shares the unchanged parts. Its cost is proportional to the change and
+ * logarithmic in the total size. Plain service names are omitted, because no semantic query matches them.
  */
 public final class TagIndex {
 
-    /** Tags that are told of where another mode would find some. */
+    /** Maximum tags listed per mode in a near-miss diagnostic. */
     private static final int NEAR_MISSES_MAX = 3;
 
     private final Closure closure;
-    /** From large to small, each at least twice the next when that was made. */
+    /** Largest first. Each was at least twice the size of the next when that one was created. */
     private final List<Segment> segments;
 
     private TagIndex(Closure closure, List<Segment> segments) {
@@ -51,12 +51,12 @@ public final class TagIndex {
         return segments.stream().mapToInt(Segment::size).sum();
     }
 
-    /** Whether a tag is there, by its canonical spelling. */
+    /** Returns whether the index contains the tag with this canonical spelling. */
     public boolean holds(String spelling) {
         return segments.stream().anyMatch(segment -> segment.find(spelling) >= 0);
     }
 
-    /** The same tags under another closure. */
+    /** Returns an index of the same tags under another closure. */
     public TagIndex on(Closure other) {
         List<String> all = new ArrayList<>();
         for (Segment segment : segments) {
@@ -66,7 +66,10 @@ public final class TagIndex {
         return new TagIndex(other, all.isEmpty() ? List.of() : List.of(new Segment(other, all)));
     }
 
-    /** This index without some tags, and then with others. Neither need be absent or present before. */
+    /**
+     * Returns an index with the removals and then the additions applied. Removing an absent tag or adding a present one
+     * has no effect.
+     */
     public TagIndex with(Collection<? extends Tag> added, Collection<? extends Tag> removed) {
         TagIndex without =
                 withSpellings(List.of(), removed.stream().map(Tag::spelling).toList());
@@ -80,9 +83,10 @@ public final class TagIndex {
     }
 
     /**
-     * The same by canonical spellings. It keeps these very texts, so that whoever holds them as well pays for them once.
+     * Like {@link #with}, for canonical spellings. The index keeps these string objects, so a caller that also keeps
+     * them uses no extra memory.
      *
-     * @param added IRIs and statements that it doesn't {@linkplain #holds hold}, each once
+     * @param added distinct IRIs and statements that the index does not {@linkplain #holds contain}
      */
     public TagIndex withSpellings(Collection<String> added, Collection<String> removed) {
         List<Segment> next = new ArrayList<>();
@@ -109,7 +113,7 @@ public final class TagIndex {
         return new TagIndex(closure, merged(next, loose));
     }
 
-    /** The tags that match, best first. */
+    /** Returns the matching tags, best first. */
     public MatchResult match(MatchQuery query) {
         List<String> diagnostics = new ArrayList<>();
         terms(query.pattern())
@@ -122,12 +126,12 @@ public final class TagIndex {
         return new MatchResult(matches, diagnostics, nearMisses);
     }
 
-    /** Whether any tag matches. */
+    /** Returns whether any tag matches. */
     public boolean hasMatch(MatchQuery query) {
         return segments.stream().anyMatch(segment -> segment.match(query).length > 0);
     }
 
-    /** For a query that finds nothing: what it would find in other modes. */
+    /** Describes what a query without matches would find in other modes. */
     private List<String> nearMisses(MatchQuery query) {
         List<String> found = new ArrayList<>();
         for (MatchMode other : MatchMode.values()) {
@@ -137,7 +141,7 @@ public final class TagIndex {
             List<Match> near =
                     bestFirst(new MatchQuery(query.pattern(), other, query.subjects(), false, NEAR_MISSES_MAX));
             if (!near.isEmpty()) {
-                found.add("nothing matches in mode " + query.mode() + "; in mode " + other + " would "
+                found.add("nothing matches in mode " + query.mode() + "; mode " + other + " would match "
                         + near.stream()
                                 .map(match ->
                                         match.tag() + " (" + match.degree() + " at distance " + match.distance() + ")")
@@ -186,7 +190,9 @@ public final class TagIndex {
         throw new IllegalArgumentException("no such pattern: " + pattern);
     }
 
-    /** The segments and one more, of the loose tags and of all small segments that are not twice as large as it. */
+    /**
+     * Builds a new segment from the loose tags, merging in each smallest segment that is less than twice their number.
+     */
     private List<Segment> merged(List<Segment> parts, List<String> loose) {
         List<Segment> rest = new ArrayList<>(parts);
         rest.sort((a, b) -> Integer.compare(b.size(), a.size()));

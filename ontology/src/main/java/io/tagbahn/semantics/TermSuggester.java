@@ -7,24 +7,26 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds the term that was probably meant by one that nobody knows: the same name in other letters' case, with one letter
- * more, fewer, changed, or two exchanged; or the same name in another namespace.
+ * Suggests the known term that an unknown one is probably a misspelling of: the same local name in another case, with
+ * one letter added, removed or changed, with two letters transposed, or in another namespace.
  *
- * <p>Names are found by the hashes of what is left of them with one letter taken out (symmetric deletion): a question
- * costs a binary search for each letter, however many terms there are.
+ * <p>Uses symmetric deletion: names are indexed by the hashes of their one-letter deletions, so a lookup costs one
+ * binary search per letter.
  */
 final class TermSuggester {
 
-    /** Letters of a name that are looked at. */
+    /** Only this many leading characters of a name are compared. */
     private static final int NAME_MAX = 64;
 
-    /** Candidates that are compared letter by letter. */
+    /** Maximum candidates whose edit distance is computed. */
     private static final int CANDIDATES_MAX = 200;
 
     private static final long INDEX_MASK = 0xFFFF_FFFFL;
 
     private final String[] terms;
-    /** The hash of a name or of part of it, above the number of the term; sorted. */
+    /**
+     * Sorted entries: the hash of a name or one of its deletions in the high 32 bits, the term's index in the low 32.
+     */
     private final long[] parts;
 
     TermSuggester(Collection<String> iris) {
@@ -45,7 +47,7 @@ final class TermSuggester {
         Arrays.sort(parts);
     }
 
-    /** The part of an IRI behind its last {@code #}, {@code /} or {@code :}, in lower case. */
+    /** Returns the part of an IRI after its last {@code #}, {@code /} or {@code :}, in lower case. */
     private static String name(String iri) {
         int at = Math.max(iri.lastIndexOf('#'), Math.max(iri.lastIndexOf('/'), iri.lastIndexOf(':')));
         String name = iri.substring(at + 1).toLowerCase(Locale.ROOT);
@@ -62,7 +64,7 @@ final class TermSuggester {
         return hash;
     }
 
-    /** The nearest term that is known, if one is near. */
+    /** Returns the closest known term, if one is close enough. */
     Optional<String> nearest(String iri) {
         String name = name(iri);
         if (name.isEmpty()) {
@@ -89,7 +91,10 @@ final class TermSuggester {
         return best < 0 ? Optional.empty() : Optional.of(terms[best]);
     }
 
-    /** Another namespace counts more than another letter: a slip of the pen is likelier. Hashes may collide. */
+    /**
+     * Ranks a candidate, which may be a mere hash collision. A typo is likelier than a wrong namespace, so it costs
+     * less.
+     */
     private static int distance(String iri, String name, String term) {
         String other = name(term);
         int letters = letters(name, other);
@@ -108,7 +113,7 @@ final class TermSuggester {
         return iri.substring(0, at + 1);
     }
 
-    /** Letters to change, up to three. */
+    /** Returns the Levenshtein distance, capped at three. */
     private static int letters(String one, String other) {
         int[] row = new int[other.length() + 1];
         for (int j = 0; j < row.length; j++) {

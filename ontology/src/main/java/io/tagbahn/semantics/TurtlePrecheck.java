@@ -5,11 +5,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 
 /**
- * A look at Turtle or N-Triples before Jena's parser sees it: refuses what that parser would take, or die of.
+ * Checks Turtle or N-Triples before Jena parses it, and rejects what that parser would wrongly accept or crash on.
  *
- * <p>That is: nesting deeper than the stack, escapes of what is no Unicode character (the tokenizer passes them on, and
- * they end up as substitute characters), {@code <_:b>} for a blank node, IRIs that a browser would execute, and triples
- * within triples.
+ * <p>This covers nesting that would overflow the stack, escapes that are not valid Unicode (the tokenizer turns them
+ * into replacement characters), {@code <_:b>} as a blank node, IRIs that a browser would execute, and quoted triples.
  */
 final class TurtlePrecheck {
 
@@ -40,7 +39,7 @@ final class TurtlePrecheck {
                     at++;
                 }
                 case '{', '}' -> throw complaint(at, "'" + c + "' (graphs and annotations are not Turtle 1.1)");
-                // An escape in a local name: the character after it is no bracket and begins no comment.
+                // An escape in a local name: the next character is neither a bracket nor the start of a comment.
                 case '\\' -> at += 2;
                 default -> at++;
             }
@@ -79,7 +78,7 @@ final class TurtlePrecheck {
             if (c == '\\') {
                 unicodeEscape(value);
             } else if (c <= 0x20) {
-                throw complaint(at, "a blank or control character within an IRI");
+                throw complaint(at, "a space or control character within an IRI");
             } else {
                 value.append(c);
                 at++;
@@ -90,7 +89,7 @@ final class TurtlePrecheck {
 
     private void checkIri(String iri, int start) {
         if (iri.startsWith("_:")) {
-            throw complaint(start, "<" + iri + "> is no IRI (a blank node is written without brackets)");
+            throw complaint(start, "<" + iri + "> is not an IRI (a blank node is written without brackets)");
         }
         int colon = iri.indexOf(':');
         if (colon > 0 && iri.substring(0, colon).matches("[A-Za-z][A-Za-z0-9+.-]*")) {
@@ -103,7 +102,7 @@ final class TurtlePrecheck {
         for (int i = 0; i < iri.length(); i++) {
             char c = iri.charAt(i);
             if (c <= 0x20 || "<>\"{}|\\^`".indexOf(c) >= 0) {
-                throw complaint(start, "<" + iri + "> holds a character that no IRI may hold");
+                throw complaint(start, "<" + iri + "> contains a character that is not allowed in an IRI");
             }
         }
     }
@@ -133,7 +132,7 @@ final class TurtlePrecheck {
                 at++;
             }
         }
-        throw complaint(start, "a string that does not end");
+        throw complaint(start, "unterminated string");
     }
 
     private void escape(StringBuilder out) {
@@ -149,7 +148,7 @@ final class TurtlePrecheck {
         char kind = at + 1 < text.length() ? text.charAt(at + 1) : '\0';
         int digits = kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
         if (digits == 0) {
-            throw complaint(at, "a backslash that begins no escape");
+            throw complaint(at, "invalid escape");
         }
         int end = at + 2 + digits;
         long value = end > text.length() ? -1 : 0;
@@ -163,7 +162,7 @@ final class TurtlePrecheck {
         }
         if (value > Character.MAX_CODE_POINT
                 || (value >= Character.MIN_SURROGATE && value <= Character.MAX_SURROGATE)) {
-            throw complaint(at, "the escape " + text.substring(at, end) + " stands for no Unicode character");
+            throw complaint(at, "the escape " + text.substring(at, end) + " is not valid Unicode");
         }
         out.appendCodePoint((int) value);
         at = end;

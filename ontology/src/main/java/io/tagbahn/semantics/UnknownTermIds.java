@@ -4,10 +4,11 @@ package io.tagbahn.semantics;
 import java.util.Arrays;
 
 /**
- * Numbers for the terms of a segment that no ontology knows, of which there may be as many as tags. A term is kept as the
- * place where it stands in the first tag that has it: 30 bytes, where a map of texts takes 150.
+ * Assigns ids to a segment's terms that no ontology knows, which may be as numerous as its tags. A term is stored as
+ * its position in the first tag that contains it: 30 bytes, against 150 in a map of strings.
  *
- * <p>An IRI is its text without brackets, a literal its text in N-Triples. Not changed once its segment is made.
+ * <p>An IRI is keyed by its text without brackets, a literal by its N-Triples form. Read-only once the segment is
+ * built.
  */
 final class UnknownTermIds {
 
@@ -16,9 +17,9 @@ final class UnknownTermIds {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final String[] tags;
-    /** Differs from table to table, so that nobody can choose terms that all collide; no number depends on it. */
+    /** A per-table seed prevents crafted hash collisions. Ids do not depend on it. */
     private final int seed = System.identityHashCode(this);
-    /** Open addressing: the number of a term plus one, 0 where free; at most half full. */
+    /** Open addressing: a term's id plus one, or 0 if free. At most half full. */
     private int[] table = new int[16];
 
     private int[] tagOf = new int[8];
@@ -31,12 +32,12 @@ final class UnknownTermIds {
         this.tags = tags;
     }
 
-    /** The number of a term, or {@link #ABSENT}. */
+    /** Returns a term's id, or {@link #ABSENT}. */
     int find(String term) {
         return table[slot(term, hash(term))] - 1;
     }
 
-    /** The number of a term that stands in a tag from an offset on; the next one where it has none yet. */
+    /** Returns the id of a term that starts at an offset of a tag, assigning the next id if the term is new. */
     int number(String term, int tag, int start) {
         if (count == tagOf.length) {
             grow();
@@ -53,7 +54,7 @@ final class UnknownTermIds {
         return table[slot] - 1;
     }
 
-    /** That of the term, or the free one where it would go. */
+    /** Returns the term's slot, or the free slot where it belongs. */
     private int slot(String term, int hash) {
         int slot = hash & (table.length - 1);
         while (table[slot] != 0 && !is(table[slot] - 1, term, hash)) {
@@ -68,7 +69,7 @@ final class UnknownTermIds {
                 && tags[tagOf[number]].startsWith(term, startOf[number]);
     }
 
-    /** Gives back the room for further terms; none may come after this. */
+    /** Releases spare capacity. No terms may be added afterwards. */
     void trim() {
         resize(count);
     }

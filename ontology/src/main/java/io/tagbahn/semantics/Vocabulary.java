@@ -4,7 +4,7 @@ package io.tagbahn.semantics;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 
-/** The vocabularies whose terms nobody may redefine, and those whose axioms are used. */
+/** The namespaces that matching uses. The terms of rdf, rdfs, owl and xsd are reserved and cannot be redefined. */
 final class Vocabulary {
 
     static final String RDF = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";

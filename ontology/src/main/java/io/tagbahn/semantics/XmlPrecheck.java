@@ -22,23 +22,23 @@ import org.xml.sax.ext.DefaultHandler2;
 import org.xml.sax.ext.Locator2;
 
 /**
- * A reading of RDF/XML before Jena's: with limits on entities and nesting of this parser's own, whatever the JVM's
- * properties say (their defaults differ from Java 17 to 25).
+ * Checks RDF/XML before Jena parses it, with fixed limits on entities and nesting. The JVM's own limits are not used,
+ * because their defaults differ between Java 17 and 25.
  *
- * <p>Jena is then given the text with its entities written out and without the DOCTYPE, so that no entity is ever
- * expanded by a parser whose limits are not ours.
+ * <p>Jena receives the text with its entities expanded and without the DOCTYPE, so no entity is ever expanded under
+ * other limits.
  */
 final class XmlPrecheck {
 
-    /** References to entities in one document. */
+    /** Maximum entity references per document. */
     static final int ENTITY_REFERENCES_MAX = 20_000;
 
-    /** Characters that all entities of a document may come to. */
+    /** Maximum total length of a document's expanded entities. */
     static final int ENTITY_CHARACTERS_MAX = 2_000_000;
 
     /**
-     * Elements inside each other. Jena's parser, which reads the document after this, has the JVM's limits, and from
-     * Java 24 on those are 100 levels and 200 attributes: what one node can read, every node must be able to read.
+     * Maximum element nesting. Jena's parser runs under the JVM's limits, which are 100 levels and 200 attributes since
+     * Java 24, and all nodes must accept the same documents.
      */
     static final int NESTING_MAX = 100;
 
@@ -50,7 +50,7 @@ final class XmlPrecheck {
 
     private XmlPrecheck() {}
 
-    /** The text of a document that was found to be harmless, without DOCTYPE and entities. */
+    /** Checks a document and returns its text without DOCTYPE and entities. */
     static String check(byte[] document, int nestingMax) {
         Sentry sentry = new Sentry(Math.min(nestingMax, NESTING_MAX));
         try {
@@ -75,7 +75,7 @@ final class XmlPrecheck {
             parser.setProperty(LIMIT + "maxParameterEntitySizeLimit", Integer.toString(ENTITY_CHARACTERS_MAX));
             parser.setProperty(LIMIT + "elementAttributeLimit", Integer.toString(ATTRIBUTES_MAX));
             parser.setProperty(LIMIT + "maxXMLNameLimit", Integer.toString(NAME_CHARACTERS_MAX));
-            // The sentry counts, with a message of its own.
+            // The handler checks the depth itself, with a better message.
             parser.setProperty(LIMIT + "maxElementDepth", NO_LIMIT);
             XMLReader reader = parser.getXMLReader();
             reader.setFeature(SAX_FEATURE + "external-general-entities", false);
@@ -92,7 +92,7 @@ final class XmlPrecheck {
         }
     }
 
-    /** Watches the events of one reading. */
+    /** Checks the SAX events of one document. */
     private static final class Sentry extends DefaultHandler2 {
 
         private final int nestingMax;
@@ -134,7 +134,7 @@ final class XmlPrecheck {
         @Override
         public void internalEntityDecl(String name, String value) {
             if (value.indexOf('<') >= 0) {
-                throw complaint("the entity '" + name + "' holds markup");
+                throw complaint("the entity '" + name + "' contains markup");
             }
             // The first declaration binds (XML 1.0, section 4.2).
             entities.putIfAbsent(name, value);
@@ -142,13 +142,13 @@ final class XmlPrecheck {
 
         @Override
         public void externalEntityDecl(String name, @Nullable String publicId, String systemId) {
-            throw complaint("the entity '" + name + "' lies outside the document (nothing is fetched)");
+            throw complaint("the entity '" + name + "' is outside the document (nothing is fetched)");
         }
 
         @Override
         public void attributeDecl(
                 String element, String attribute, String type, @Nullable String mode, @Nullable String value) {
-            throw complaint("attributes declared in the DOCTYPE");
+            throw complaint("attributes declared in the DOCTYPE are not allowed");
         }
 
         @Override
@@ -159,7 +159,7 @@ final class XmlPrecheck {
         @Override
         public InputSource resolveEntity(
                 @Nullable String name, @Nullable String publicId, @Nullable String baseUri, @Nullable String systemId) {
-            throw complaint("'" + systemId + "' lies outside the document (nothing is fetched)");
+            throw complaint("'" + systemId + "' is outside the document (nothing is fetched)");
         }
 
         @Override
@@ -179,7 +179,7 @@ final class XmlPrecheck {
 
         @Override
         public void startElement(String uri, String localName, String qName, Attributes attributes) {
-            // Late enough for the parser to have found the encoding, unlike startDocument.
+            // Unlike in startDocument, the parser has detected the encoding by now.
             if (encoding == null && locator instanceof Locator2 located) {
                 encoding = located.getEncoding();
             }
@@ -190,7 +190,7 @@ final class XmlPrecheck {
                 switch (attributes.getQName(i)) {
                     case "rdf:about", "rdf:resource", "rdf:datatype", "xml:base" -> checkIri(attributes.getValue(i));
                     default -> {
-                        // Texts, and names that cannot hold an IRI.
+                        // Other attributes cannot contain an IRI.
                     }
                 }
             }
@@ -204,7 +204,7 @@ final class XmlPrecheck {
         private void checkIri(String iri) {
             String head = iri.substring(0, Math.min(iri.length(), 12)).toLowerCase(Locale.ROOT);
             if (head.startsWith("_:")) {
-                throw complaint("'" + iri + "' is no IRI (a blank node is named with rdf:nodeID)");
+                throw complaint("'" + iri + "' is not an IRI (a blank node is named with rdf:nodeID)");
             }
             if (head.startsWith("javascript:") || head.startsWith("vbscript:") || head.startsWith("data:")) {
                 throw complaint("'" + iri + "' has a scheme that a browser would execute");

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Meaning: reads ontologies, compiles their axioms, and finds the tags that answer a query.
+ * Semantic matching: parses ontologies with {@link OntologyParser}, compiles their axioms into a {@link Closure}, and
+ * finds the tags that match a query with a {@link TagIndex}.
  *
- * <p>The only package that knows Jena, and the only door through which RDF text comes in: {@link OntologyParser}.
+ * <p>Jena is used for parsing and for optional {@link Reasoning}; queries never call it. Tests compare tags, degrees,
+ * distances and explanations with a slow oracle that evaluates property paths over the raw graph.
  */
 @NullMarked
 package io.tagbahn.semantics;
