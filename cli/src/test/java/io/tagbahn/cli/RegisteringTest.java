@@ -233,9 +233,9 @@ final class RegisteringTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--weight,65536,0..65535",
+        "--weight,65536,between 0 and 65535",
         "--weight,2147483648,2147483648",
-        "--weight,-1,0..65535",
+        "--weight,-1,between 0 and 65535",
         "--ttl,0s,between 1s and 24h",
         "--ttl,25h,between 1s and 24h",
         "--ttl,9223372036854775808s,duration",

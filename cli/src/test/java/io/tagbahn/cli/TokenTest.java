@@ -170,7 +170,7 @@ class TokenTest {
             assertThat(at(node, operator, "token", "create").err()).contains("--scope");
             assertThat(at(node, operator, "token", "create", "--scope", "ontology", "--name", "x")
                             .err())
-                    .contains("can't be limited");
+                    .contains("cannot be limited");
             assertThat(at(node, operator, "token", "create", "--scope", "read", "--ttl", "1ms")
                             .err())
                     .contains("ttlMillis");

@@ -47,13 +47,15 @@ class HealthCheckTest {
 
     @Test
     void timesAreBounded() {
-        assertThatThrownBy(() -> TCP.every(Duration.ofMillis(499))).hasMessageContaining("500..3600000");
-        assertThatThrownBy(() -> TCP.every(Duration.ofMillis(3_600_001))).hasMessageContaining("500..3600000");
+        assertThatThrownBy(() -> TCP.every(Duration.ofMillis(499))).hasMessageContaining("between 500 and 3600000");
+        assertThatThrownBy(() -> TCP.every(Duration.ofMillis(3_600_001)))
+                .hasMessageContaining("between 500 and 3600000");
         assertThatThrownBy(() -> TCP.every(Duration.ofSeconds(Long.MAX_VALUE))).isInstanceOf(InvalidArgument.class);
-        assertThatThrownBy(() -> TCP.withTimeout(Duration.ofMillis(10_001))).hasMessageContaining("10..10000");
-        assertThatThrownBy(() -> TCP.withTimeout(Duration.ofMillis(9))).hasMessageContaining("10..10000");
+        assertThatThrownBy(() -> TCP.withTimeout(Duration.ofMillis(10_001)))
+                .hasMessageContaining("between 10 and 10000");
+        assertThatThrownBy(() -> TCP.withTimeout(Duration.ofMillis(9))).hasMessageContaining("between 10 and 10000");
         assertThatThrownBy(() -> TCP.every(Duration.ofHours(1)).withTimeout(Duration.ofMillis(60_001)))
-                .hasMessageContaining("10..60000");
+                .hasMessageContaining("between 10 and 60000");
         assertThatThrownBy(() -> TCP.withTimes(0, 1)).hasMessageContaining("up");
         assertThatThrownBy(() -> TCP.withTimes(1, 101)).hasMessageContaining("down");
         assertThat(TCP.every(Duration.ofMillis(500)).timeout()).isEqualTo(Duration.ofMillis(500));

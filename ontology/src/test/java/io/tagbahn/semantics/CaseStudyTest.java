@@ -94,7 +94,7 @@ class CaseStudyTest {
         assertThat(index.match(MatchQuery.of(books).inMode(MatchMode.COVER)).diagnostics())
                 .singleElement()
                 .asString()
-                .contains("in mode SPECIALISE would <" + EX + "Livro>", "SPECIALISES at distance 1");
+                .contains("mode SPECIALISE would match <" + EX + "Livro>", "SPECIALISES at distance 1");
         assertThat(index.match(MatchQuery.of(TagPattern.parse(EX + "Poema"))).diagnostics())
                 .containsExactly("no ontology knows <" + EX + "Poema>: it matches only itself");
     }

@@ -33,9 +33,9 @@ class ClosureChangeTest {
         assertThat(change.tagsLosing()).isEqualTo(2);
         assertThat(change.examples())
                 .containsExactly(
-                        EX + "A would also answer for <" + EX + "C> would no longer answer for <" + EX + "B>",
-                        EX + "i would also answer for <" + EX + "C>",
-                        "<urn:s> <" + EX + "q> <urn:o> would no longer answer for <" + EX + "p> (exchanged)");
+                        EX + "A would also match <" + EX + "C> would no longer match <" + EX + "B>",
+                        EX + "i would also match <" + EX + "C>",
+                        "<urn:s> <" + EX + "q> <urn:o> would no longer match <" + EX + "p> (exchanged)");
     }
 
     @Test

@@ -201,7 +201,7 @@ class ClosureTest {
         assertThat(TagIndex.of(own, tags).match(MatchQuery.of(pattern)).matches())
                 .hasSize(1);
         assertThat(everything.warnings()).singleElement().asString().contains("applied: 1 axioms");
-        assertThat(own.warnings()).singleElement().asString().contains("left out: 1 axioms");
+        assertThat(own.warnings()).singleElement().asString().contains("ignored: 1 axioms");
         assertThat(own.version()).isNotEqualTo(everything.version());
     }
 

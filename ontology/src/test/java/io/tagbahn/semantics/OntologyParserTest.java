@@ -366,7 +366,8 @@ class OntologyParserTest {
         Throwable refused = refusal(RdfFormat.TURTLE, "@prefix p: <" + longest + "> . p:a p:a p:a .");
         assertThat(refused)
                 .isInstanceOf(InvalidArgument.class)
-                .hasMessageContainingAll("http://example.org/xxx", "an IRI of 8193 characters", "8192 are the most");
+                .hasMessageContainingAll(
+                        "http://example.org/xxx", "an IRI of 8193 characters", "exceeds the limit of 8192");
         assertThat(refused.getMessage()).hasSizeLessThan(300);
     }
 
@@ -379,7 +380,7 @@ class OntologyParserTest {
             turtle.append("p:").append(i).append(" p:p p:o .\n");
             json.append(i == 0 ? "" : ",").append("{\"@id\":\"p:").append(i).append("\",\"p:p\":\"x\"}");
         }
-        assertThat(refusal(RdfFormat.TURTLE, turtle.toString())).hasMessageContaining("1048576 characters together");
+        assertThat(refusal(RdfFormat.TURTLE, turtle.toString())).hasMessageContaining("1048576 characters in total");
         assertThat(refusal(RdfFormat.JSON_LD, json.append("]}").toString())).hasMessageContaining("1048576 characters");
     }
 
@@ -387,7 +388,7 @@ class OntologyParserTest {
     void contextWithAnEndlessTextIsRefused() {
         String text = "http://example.org/" + "x".repeat(OntologyLimits.IRI_CHARS_MAX);
         assertThat(refusal(RdfFormat.JSON_LD, "{\"@context\":{\"@vocab\":\"" + text + "\"},\"@id\":\"urn:x\"}"))
-                .hasMessageContaining("8192 are the most");
+                .hasMessageContaining("exceeds the limit of 8192");
         assertThat(parse(RdfFormat.JSON_LD, "{\"@context\":{\"l\":\"urn:l\"},\"@id\":\"urn:x\",\"l\":\"" + text + "\"}")
                         .triples())
                 .as("what is no part of a context may be as long as it likes")
@@ -468,7 +469,7 @@ class OntologyParserTest {
             assertThat(refusal(
                             RdfFormat.JSON_LD,
                             "{\"@context\":{" + contexts + "},\"@id\":\"urn:x\",\"p0:l\":[" + uses + "]}"))
-                    .hasMessageContaining("characters when written out");
+                    .hasMessageContaining("a context term expands to");
         }
     }
 
@@ -482,7 +483,7 @@ class OntologyParserTest {
         assertThat(refusal(
                         RdfFormat.JSON_LD,
                         "{\"@context\":" + contexts + ",\"@id\":\"urn:x\",\"urn:l\":[" + uses + "]}"))
-                .hasMessageContaining("characters when written out");
+                .hasMessageContaining("a context term expands to");
     }
 
     @Test
@@ -491,7 +492,7 @@ class OntologyParserTest {
                 + (",{\"@vocab\":\"" + "x".repeat(150) + "\"}").repeat(1_000) + "]";
         String uses = "{\"@id\":\"urn:a\",\"l\":\"y\"},".repeat(5_000) + "{}";
         assertThat(refusal(RdfFormat.JSON_LD, "{\"@context\":" + contexts + ",\"@graph\":[" + uses + "]}"))
-                .hasMessageContaining("characters when written out");
+                .hasMessageContaining("a context term expands to");
     }
 
     @Test

@@ -86,7 +86,7 @@ public record RpcLimits(
         return new MessageLimits(frameBytesMax, stringBytesMax, containerEntriesMax, depthMax);
     }
 
-    public static void check(String name, long value, long min, long max) {
+    static void check(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + " must be between " + min + " and " + max + ", got " + value);
         }

@@ -110,7 +110,7 @@ class RpcCallsTest {
             }
             assertThatThrownBy(() -> client.members(null))
                     .isInstanceOf(TApplicationException.class)
-                    .hasMessage("no method members");
+                    .hasMessage("unknown method members");
             assertThat(client.owners("large 300000", null)).containsExactly("x".repeat(300_000));
         }
     }

@@ -426,7 +426,7 @@ class RpcServerLimitsTest {
     void limitsOutsideTheirRangeAreRefusedWithIt() {
         assertThatThrownBy(() -> LIMITS.toBuilder().frameBytesMax(0).build())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("frameBytesMax 0; 64..268435456 are allowed");
+                .hasMessage("frameBytesMax must be between 64 and 268435456, got 0");
         assertThatThrownBy(() -> LIMITS.toBuilder().idleTimeout(Duration.ZERO).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("idleTimeout PT0S");

@@ -97,7 +97,7 @@ class WireInstanceTest {
         assertThatExceptionOfType(InvalidArgument.class)
                 .isThrownBy(() -> WireInstance.fromWire(wire("books", "10.0.0.1", port)))
                 .satisfies(e -> assertThat(e.field()).isEqualTo("instance.port"))
-                .withMessageContaining("1..65535");
+                .withMessageContaining("between 1 and 65535");
     }
 
     @Test

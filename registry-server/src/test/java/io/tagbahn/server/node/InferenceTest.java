@@ -360,12 +360,12 @@ class InferenceTest {
         assertThat(warnings("b", EX + "Livo"))
                 .singleElement()
                 .asString()
-                .contains("no ontology knows", "was <" + EX + "Livro> meant?");
+                .contains("no ontology knows", "did you mean <" + EX + "Livro>?");
         assertThat(warnings("c", "http://example.com/other#livro"))
                 .singleElement()
                 .asString()
                 .contains("<" + EX + "Livro>");
-        assertThat(warnings("d", EX + "Abracadabra")).singleElement().asString().doesNotContain("meant");
+        assertThat(warnings("d", EX + "Abracadabra")).singleElement().asString().doesNotContain("did you mean");
         assertThat(warnings("e", statement("Terror", "temUmGenero", "Terror")))
                 .singleElement()
                 .asString()
@@ -402,14 +402,14 @@ class InferenceTest {
         registerCaseStudy();
         SemanticResult misspelt = whole("n3", EX + "Oubra");
         assertThat(misspelt.getMatches()).isEmpty();
-        assertThat(misspelt.getDiagnostics()).anyMatch(text -> text.contains("was <" + EX + "Obra> meant?"));
+        assertThat(misspelt.getDiagnostics()).anyMatch(text -> text.contains("did you mean <" + EX + "Obra>?"));
         SemanticResult narrow = whole("n3", statement("Livro", "temUmGenero", "Genero"));
         assertThat(tags(narrow)).hasSize(1);
         SemanticResult wrongMode =
                 whole("n3", new SemanticQuery(statement("Livro", "temUmGenero", "Genero")).setMode(MatchMode.COVER));
         assertThat(wrongMode.getMatches()).isEmpty();
         assertThat(wrongMode.getDiagnostics())
-                .anyMatch(text -> text.contains("in mode SPECIALISE would <" + EX + "Livro>"));
+                .anyMatch(text -> text.contains("mode SPECIALISE would match <" + EX + "Livro>"));
     }
 
     @Test
@@ -425,9 +425,9 @@ class InferenceTest {
                 + " <" + OBRAS + "> owl:imports <http://example.net/imported> .";
         List<String> warnings = cluster.at("n1").putOntology(OBRAS, document).getWarnings();
         assertThat(warnings)
-                .anyMatch(text -> text.contains("terms that no ontology says anything about")
-                        && text.contains("<" + EX + "Undefined>"))
-                .anyMatch(text -> text.contains("a circle: 3 terms") && text.contains("<" + EX + "A>"))
+                .anyMatch(text ->
+                        text.contains("terms that no ontology defines") && text.contains("<" + EX + "Undefined>"))
+                .anyMatch(text -> text.contains("a cycle: 3 terms") && text.contains("<" + EX + "A>"))
                 .anyMatch(text -> text.contains("<" + EX + "E> is under both") && text.contains("owl:disjointWith"))
                 .anyMatch(text -> text.contains("reserved vocabulary"))
                 .anyMatch(text -> text.contains("applied: 1 axioms about terms outside"))
