@@ -11,7 +11,7 @@ import io.tagbahn.model.Scope;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.server.access.Token;
-import io.tagbahn.server.node.TokenInbox;
+import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -68,6 +68,7 @@ final class OverloadResponses {
         try {
             @SuppressWarnings("unchecked") // every generated struct is a TBase of its own type
             R empty = (R) Class.forName(service.getName() + "$" + method + "_result")
+                    .asSubclass(TBase.class)
                     .getConstructor()
                     .newInstance();
             return new OverloadResponses(operation, empty::deepCopy);
