@@ -26,7 +26,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.setProperty("java.util.logging.manager", ShutdownSafeLogManager.class.getName());
+        System.setProperty("java.util.logging.manager", ShutdownSafeLogging.class.getName());
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Output out = new Output(new FileOutputStream(FileDescriptor.out));
         StopSignal stop = new StopSignal();
@@ -42,7 +42,7 @@ public final class Main {
     }
 
     /** Keeps logging alive during shutdown. The JDK's manager closes all handlers in its own shutdown hook. */
-    public static final class ShutdownSafeLogManager extends LogManager {
+    public static final class ShutdownSafeLogging extends LogManager {
 
         @Override
         public void reset() {

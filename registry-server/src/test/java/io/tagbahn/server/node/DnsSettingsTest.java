@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DnsSettingsTest {
 
-    private static DnsTerms terms(Map<String, String> more) {
+    private static DnsTerms config(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(Map.of("dns.listen", "127.0.0.1:8600"));
         all.putAll(more);
         return NodeConfig.parse(all).dns().orElseThrow();
@@ -28,21 +28,21 @@ class DnsSettingsTest {
 
     @Test
     void defaultsAreTheDocumentedOnes() {
-        DnsTerms terms = terms(Map.of());
+        DnsTerms config = config(Map.of());
 
-        assertThat(terms.listen().getPort()).isEqualTo(8600);
-        assertThat(terms.domain()).isEqualTo("tagbahn.");
-        assertThat(terms.ttl()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(terms.negativeTtl()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(terms.concepts()).isEmpty();
-        assertThat(terms.udpBytesMax()).isEqualTo(1_232);
-        assertThat(terms.connectionsMax()).isEqualTo(1_024);
-        assertThat(terms.idle()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(config.listen().getPort()).isEqualTo(8600);
+        assertThat(config.domain()).isEqualTo("tagbahn.");
+        assertThat(config.ttl()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(config.negativeTtl()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(config.concepts()).isEmpty();
+        assertThat(config.udpBytesMax()).isEqualTo(1_232);
+        assertThat(config.connectionsMax()).isEqualTo(1_024);
+        assertThat(config.idle()).isEqualTo(Duration.ofSeconds(10));
     }
 
     @Test
-    void conceptsStandBetweenCommasOrBlanksAndKeepTheirs() {
-        assertThat(terms(Map.of("dns.concepts", " a=urn:x:1,2 , b=urn:y?a,b=c c=urn:z "))
+    void conceptsAreSplitAtCommasOrSpacesButNotInsideAnIri() {
+        assertThat(config(Map.of("dns.concepts", " a=urn:x:1,2 , b=urn:y?a,b=c c=urn:z "))
                         .concepts())
                 .isEqualTo(Map.of("a", "urn:x:1,2", "b", "urn:y?a,b=c", "c", "urn:z"));
     }
@@ -69,25 +69,25 @@ class DnsSettingsTest {
                 "dns.concepts   | a=urn:x, A=urn:y",
                 "dns.connections | 0",
             })
-    void badValueIsRefusedUnderItsKey(String key, String value) {
-        assertThatThrownBy(() -> terms(Map.of(key, value)))
+    void invalidValueIsRejectedWithItsKey(String key, String value) {
+        assertThatThrownBy(() -> config(Map.of(key, value)))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining(key);
     }
 
-    /** Whoever asks over DNS has no token to show. */
+    /** DNS clients cannot present a token. */
     @Test
-    void answersOthersThanThisMachineOnlyWhereReadingNeedsNoToken() {
-        assertThatThrownBy(() -> terms(Map.of("dns.listen", "0.0.0.0:8600")))
+    void listeningBeyondLoopbackRequiresAnonymousReads() {
+        assertThatThrownBy(() -> config(Map.of("dns.listen", "0.0.0.0:8600")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("access.anonymous=read");
-        assertThatThrownBy(() -> terms(Map.of("access.mode", "tokens"))).isInstanceOf(InvalidConfig.class);
+        assertThatThrownBy(() -> config(Map.of("access.mode", "tokens"))).isInstanceOf(InvalidConfig.class);
 
-        assertThat(terms(Map.of("dns.listen", "0.0.0.0:8600", "access.anonymous", "read"))
+        assertThat(config(Map.of("dns.listen", "0.0.0.0:8600", "access.anonymous", "read"))
                         .listen()
                         .getPort())
                 .isEqualTo(8600);
-        assertThat(terms(Map.of("dns.listen", "0.0.0.0:8600", "access.mode", "open"))
+        assertThat(config(Map.of("dns.listen", "0.0.0.0:8600", "access.mode", "open"))
                         .listen()
                         .getPort())
                 .isEqualTo(8600);

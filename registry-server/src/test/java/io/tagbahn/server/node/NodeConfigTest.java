@@ -161,16 +161,16 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @MethodSource("numericSettings")
-    void numbersPastTwoToThe31AreHonouredOrRefusedWithTheirRange(Setting<?> setting) {
+    void hugeNumbersAreAcceptedExactlyOrRejectedWithTheRange(Setting<?> setting) {
         for (BigInteger power : POWERS) {
             for (String unit : units(setting)) {
                 String value = power + unit;
                 BigInteger exact = power.multiply(BigInteger.valueOf(factor(unit)));
-                boolean legal = exact.compareTo(
+                boolean inRange = exact.compareTo(
                                         BigInteger.valueOf(range(setting).min()))
                                 >= 0
                         && exact.compareTo(BigInteger.valueOf(range(setting).max())) <= 0;
-                if (legal) {
+                if (inRange) {
                     assertThat(range(setting).parse(value)).isEqualTo(exact.longValueExact());
                 } else {
                     assertThatThrownBy(() -> NodeConfig.parse(Map.of(setting.key(), value)))
@@ -206,7 +206,7 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @MethodSource("numericSettings")
-    void bothEndsOfTheRangeAreLegalAndBothNeighboursAreNot(Setting<?> setting) {
+    void rangeIsInclusiveAndNothingOutsideItIsAccepted(Setting<?> setting) {
         String unit = setting.kind() == Setting.Kind.DURATION ? "ms" : "";
 
         assertThat(range(setting).parse(range(setting).min() + unit))
@@ -220,7 +220,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void portsPastTheirRangeAreRefused() {
+    void portsOutOfRangeAreRejected() {
         for (String key : List.of("node.listen", "node.advertise")) {
             for (BigInteger power : POWERS) {
                 assertThatThrownBy(() -> NodeConfig.parse(Map.of(key, "127.0.0.1:" + power)))
@@ -234,14 +234,14 @@ class NodeConfigTest {
     }
 
     @Test
-    void unknownKeyIsRefusedWithTheNearest() {
+    void unknownKeyIsRejectedWithASuggestion() {
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("lease.defalt", "1s")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("lease.default");
     }
 
     @Test
-    void settingsThatContradictEachOtherAreRefused() {
+    void contradictorySettingsAreRejected() {
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("lease.min", "2h", "lease.max", "1h")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("lease.min = 2h");
@@ -253,7 +253,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void whatIsGivenComesBeforeTheFile(@TempDir Path folder) throws IOException {
+    void explicitValuesOverrideTheFile(@TempDir Path folder) throws IOException {
         Path file =
                 Files.writeString(folder.resolve("node.properties"), "# a node\nlease.default=1m\nnode.zone=\u00E9\n");
 
