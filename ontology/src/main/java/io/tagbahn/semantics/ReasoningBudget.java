@@ -44,12 +44,7 @@ final class ReasoningBudget {
         thread.setDaemon(true);
         thread.start();
         try {
-            try {
-                return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);
-            } finally {
-                budget.cancelled = true;
-                thread.join(STOP_MILLIS_MAX);
-            }
+            return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new InvalidArgument(
                     ReasoningLimits.TIME,
@@ -60,6 +55,21 @@ final class ReasoningBudget {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CancellationException("reasoning was interrupted");
+        } finally {
+            budget.cancelled = true;
+            awaitEnd(thread);
+        }
+    }
+
+    private static void awaitEnd(Thread thread) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            thread.join(STOP_MILLIS_MAX);
+        } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

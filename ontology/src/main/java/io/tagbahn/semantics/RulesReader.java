@@ -36,7 +36,13 @@ final class RulesReader {
     private static final Pattern QUOTED_WORD = Pattern.compile("'([^']+)'");
 
     /** The text of one rule, with its line breaks. */
-    private record Source(int line, String text) {}
+    private record Source(int line, String text) {
+
+        int lineAt(int offset) {
+            return line
+                    + (int) text.chars().limit(offset).filter(c -> c == '\n').count();
+        }
+    }
 
     private record Bracket(char symbol, int line) {}
 
@@ -198,12 +204,11 @@ final class RulesReader {
         }
         Rule parsed;
         try {
-            Rule.Parser parser = Rule.rulesParserFromReader(
-                    new BufferedReader(new StringReader(oneLine(source.text()))), BuiltinRegistry.theRegistry);
-            parser.registerPrefixMap(prefixes);
-            parsed = parser.parseRule();
+            parsed = parse(source.text());
         } catch (RuntimeException e) {
-            throw error(source, cause(e));
+            String cause = cause(e);
+            // Jena finds an unknown builtin only at the end of the rule.
+            throw cause.startsWith("unknown builtin") ? error(source, cause) : error(failingLine(source, cause), cause);
         }
         RuleCheck.problem(parsed).ifPresent(problem -> {
             throw error(source, problem);
@@ -211,9 +216,28 @@ final class RulesReader {
         return parsed;
     }
 
-    /** One line that starts with a separator, so that Jena finds no directive in it. */
-    private static String oneLine(String text) {
-        return "," + text.replace('\n', ' ');
+    /** The first line up to which the rule already fails with this cause. */
+    private int failingLine(Source source, String cause) {
+        String text = source.text();
+        for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) {
+            try {
+                parse(text.substring(0, end));
+            } catch (RuntimeException e) {
+                if (cause(e).equals(cause)) {
+                    return source.lineAt(end);
+                }
+            }
+        }
+        return source.lineAt(text.length());
+    }
+
+    private Rule parse(String text) {
+        // One line that starts with a separator, so that Jena finds no directive in it.
+        String oneLine = "," + text.replace('\n', ' ');
+        Rule.Parser parser =
+                Rule.rulesParserFromReader(new BufferedReader(new StringReader(oneLine)), BuiltinRegistry.theRegistry);
+        parser.registerPrefixMap(prefixes);
+        return parser.parseRule();
     }
 
     private static String cause(RuntimeException e) {
@@ -237,8 +261,7 @@ final class RulesReader {
                     .matcher(source.text());
             offset = place.find() ? place.start() : 0;
         }
-        long breaks = source.text().chars().limit(offset).filter(c -> c == '\n').count();
-        return error(source.line() + (int) breaks, cause);
+        return error(source.lineAt(offset), cause);
     }
 
     private static BadDocument error(int line, String cause) {
