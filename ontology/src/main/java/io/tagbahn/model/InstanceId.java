@@ -15,7 +15,7 @@ public record InstanceId(String value) implements Comparable<InstanceId> {
     /** @throws InvalidArgument if the id is invalid */
     public InstanceId {
         Text.checked("id", value, BYTES_MAX);
-        if (Text.hasOuterBlank(value)) {
+        if (Text.hasOuterWhitespace(value)) {
             throw new InvalidArgument("id", "starts or ends with whitespace");
         }
     }

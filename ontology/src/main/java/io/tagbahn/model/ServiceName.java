@@ -29,7 +29,7 @@ public record ServiceName(String value) implements Tag {
         } catch (InvalidArgument e) {
             throw new InvalidServiceName(e.reason(), value);
         }
-        if (Text.hasOuterBlank(value)) {
+        if (Text.hasOuterWhitespace(value)) {
             throw new InvalidServiceName("starts or ends with whitespace", value);
         }
         if (value.charAt(0) == ':') {

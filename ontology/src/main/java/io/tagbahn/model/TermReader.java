@@ -13,27 +13,27 @@ final class TermReader {
 
     private final String field;
     private final String text;
-    private final boolean open;
+    private final boolean wildcardsAllowed;
     private int at;
 
     /**
      * @param field the field that errors name
-     * @param open whether the wildcard {@code *} is allowed
+     * @param wildcardsAllowed whether the wildcard {@code *} is allowed
      */
-    TermReader(String field, String text, boolean open) {
+    TermReader(String field, String text, boolean wildcardsAllowed) {
         this.field = field;
         this.text = text;
-        this.open = open;
+        this.wildcardsAllowed = wildcardsAllowed;
     }
 
     /** Reads the subject; empty for {@code *}. If it equals {@code likely}, it is not validated again. */
     Optional<Iri> subject(@Nullable Iri likely) {
-        return isOpen() ? Optional.empty() : Optional.of(iri("the subject", likely));
+        return readWildcard() ? Optional.empty() : Optional.of(iri("the subject", likely));
     }
 
     /** Reads the predicate; empty for {@code *}. If it equals {@code likely}, it is not validated again. */
     Optional<Iri> predicate(@Nullable Iri likely) {
-        if (isOpen()) {
+        if (readWildcard()) {
             return Optional.empty();
         }
         if (peek() == 'a' && (at + 1 == text.length() || " \t<\"*".indexOf(text.charAt(at + 1)) >= 0)) {
@@ -46,7 +46,7 @@ final class TermReader {
 
     /** Reads the object; empty for {@code *}. */
     Optional<Term> object() {
-        if (isOpen()) {
+        if (readWildcard()) {
             return Optional.empty();
         }
         return Optional.of(peek() == '"' ? literal() : iri("the object", null));
@@ -63,12 +63,12 @@ final class TermReader {
             skipBlanks();
         }
         if (!atEnd()) {
-            throw complaint("has extra text after the third term", at);
+            throw error("has extra text after the third term", at);
         }
     }
 
-    private boolean isOpen() {
-        if (!open || peek() != '*') {
+    private boolean readWildcard() {
+        if (!wildcardsAllowed || peek() != '*') {
             return false;
         }
         at++;
@@ -82,14 +82,14 @@ final class TermReader {
             throw new InvalidArgument(field, "is missing " + role + " at offset " + at);
         }
         if (text.startsWith("_:", at)) {
-            throw complaint("contains a blank node, which has no meaning outside its document,", at);
+            throw error("contains a blank node, which has no meaning outside its document,", at);
         }
         if (peek() != '<') {
-            throw complaint("expected " + role + " (an IRI in <>)", at);
+            throw error("expected " + role + " (an IRI in <>)", at);
         }
         int close = text.indexOf('>', at);
         if (close < 0) {
-            throw complaint("contains '<' without '>'", at);
+            throw error("contains '<' without '>'", at);
         }
         String value = text.substring(at + 1, close);
         if (value.indexOf('\\') >= 0) {
@@ -127,7 +127,7 @@ final class TermReader {
         at++;
         while (true) {
             if (atEnd()) {
-                throw complaint("contains an unterminated literal", start);
+                throw error("contains an unterminated literal", start);
             }
             char c = text.charAt(at);
             if (c == '"') {
@@ -137,10 +137,10 @@ final class TermReader {
             if (c == '\\') {
                 at = escape(at, lexical);
             } else if (Character.isISOControl(c)) {
-                throw complaint("contains the control character " + Text.codePoint(c) + " (write it as an escape)", at);
+                throw error("contains the control character " + Text.codePoint(c) + " (write it as an escape)", at);
             } else if (Character.isSurrogate(c)) {
                 if (!Text.isPairAt(text, at)) {
-                    throw complaint("contains a lone surrogate, which is not valid Unicode,", at);
+                    throw error("contains a lone surrogate, which is not valid Unicode,", at);
                 }
                 lexical.append(c).append(text.charAt(at + 1));
                 at += 2;
@@ -199,7 +199,7 @@ final class TermReader {
         char kind = offset + 1 < text.length() ? text.charAt(offset + 1) : '\0';
         int digits = kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
         if (digits == 0) {
-            throw complaint("contains an invalid escape", offset);
+            throw error("contains an invalid escape", offset);
         }
         int end = offset + 2 + digits;
         long value = end > text.length() ? -1 : 0;
@@ -208,14 +208,13 @@ final class TermReader {
             value = digit < 0 ? -1 : value * 16 + digit;
         }
         if (value < 0) {
-            throw complaint("contains \\" + kind + " without " + digits + " hexadecimal digits", offset);
+            throw error("contains \\" + kind + " without " + digits + " hexadecimal digits", offset);
         }
         if (value > Character.MAX_CODE_POINT) {
-            throw complaint("contains an escape above U+10FFFF, the last Unicode code point,", offset);
+            throw error("contains an escape above U+10FFFF, the last Unicode code point,", offset);
         }
         if (value >= Character.MIN_SURROGATE && value <= Character.MAX_SURROGATE) {
-            throw complaint(
-                    "contains an escaped surrogate, which is not valid Unicode (write \\U and 8 digits),", offset);
+            throw error("contains an escaped surrogate, which is not valid Unicode (write \\U and 8 digits),", offset);
         }
         out.appendCodePoint((int) value);
         return end;
@@ -231,7 +230,7 @@ final class TermReader {
         }
     }
 
-    private InvalidArgument complaint(String what, int offset) {
+    private InvalidArgument error(String what, int offset) {
         return new InvalidArgument(field, what + " at offset " + offset);
     }
 }

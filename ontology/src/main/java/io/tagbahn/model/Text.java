@@ -115,7 +115,7 @@ final class Text {
         return text.codePointCount(0, text.length()) == text.length();
     }
 
-    static boolean hasOuterBlank(String text) {
+    static boolean hasOuterWhitespace(String text) {
         return !text.isEmpty() && (isBlank(text.codePointAt(0)) || isBlank(text.codePointBefore(text.length())));
     }
 

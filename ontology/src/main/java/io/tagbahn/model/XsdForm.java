@@ -41,7 +41,7 @@ final class XsdForm {
             return new Range(min.isEmpty() ? null : new BigInteger(min), max.isEmpty() ? null : new BigInteger(max));
         }
 
-        boolean holds(BigInteger value) {
+        boolean contains(BigInteger value) {
             return (min == null || value.compareTo(min) >= 0) && (max == null || value.compareTo(max) <= 0);
         }
     }
@@ -112,7 +112,7 @@ final class XsdForm {
         String sign = m.group(1).equals("-") && !digits.equals("0") ? "-" : "";
         // Avoids parsing thousands of digits only to compare them with bounds of at most 20.
         String compared = digits.length() > BOUNDED_DIGITS_MAX ? "1" + "0".repeat(BOUNDED_DIGITS_MAX) : digits;
-        return range.holds(new BigInteger(sign + compared)) ? sign + digits : lexical;
+        return range.contains(new BigInteger(sign + compared)) ? sign + digits : lexical;
     }
 
     private static String doubleForm(String lexical) {

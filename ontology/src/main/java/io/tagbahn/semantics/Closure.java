@@ -52,7 +52,7 @@ public final class Closure {
     private final Hierarchy predicates;
     private final boolean hasSwaps;
     private final BitSet namedSwapped;
-    private final TermSuggester spellings;
+    private final TermSuggester suggester;
     private final Map<String, Set<String>> domains = new HashMap<>();
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
@@ -97,12 +97,12 @@ public final class Closure {
         this.predicates = new Hierarchy(
                 hasSwaps ? edges.broaderOfPredicates() : edges.broader(), edges.noTypes(hasSwaps ? 2 : 1));
         this.namedSwapped = hasSwaps ? namedSwapped() : new BitSet();
-        this.spellings = new TermSuggester(mentioned);
+        this.suggester = new TermSuggester(mentioned);
     }
 
     /** Suggests the known term that an unknown one is probably a misspelling of. */
     public Optional<Iri> probablyMeant(Iri unknown) {
-        return spellings.nearest(unknown.value()).map(Iri::new);
+        return suggester.nearest(unknown.value()).map(Iri::new);
     }
 
     /** Returns the declared domains of a property. */
@@ -331,14 +331,14 @@ public final class Closure {
     public Set<String> termsAnswered(Tag tag) {
         Set<String> found = new HashSet<>();
         if (tag instanceof Iri iri) {
-            found.addAll(answersFor(iri));
-            answersForPredicate(iri).forEach(term -> found.add(term.replace(EXCHANGED, "")));
+            found.addAll(matchedBy(iri));
+            matchedByPredicate(iri).forEach(term -> found.add(term.replace(EXCHANGED, "")));
         } else if (tag instanceof Statement statement) {
-            found.addAll(answersFor(statement.subject()));
-            found.addAll(answersFor(statement.predicate()));
-            answersForPredicate(statement.predicate()).forEach(term -> found.add(term.replace(EXCHANGED, "")));
+            found.addAll(matchedBy(statement.subject()));
+            found.addAll(matchedBy(statement.predicate()));
+            matchedByPredicate(statement.predicate()).forEach(term -> found.add(term.replace(EXCHANGED, "")));
             if (statement.object() instanceof Iri object) {
-                found.addAll(answersFor(object));
+                found.addAll(matchedBy(object));
             }
         }
         return found;
@@ -349,8 +349,8 @@ public final class Closure {
      * N-Triples syntax.
      */
     public Set<String> termsAnsweredInPlace(Iri term) {
-        Set<String> found = answersFor(term);
-        for (String predicate : answersForPredicate(term)) {
+        Set<String> found = matchedBy(term);
+        for (String predicate : matchedByPredicate(term)) {
             if (!predicate.endsWith(EXCHANGED)) {
                 found.add(predicate);
             }
@@ -375,7 +375,7 @@ public final class Closure {
     }
 
     /** Returns the query terms that an advertised term matches: itself, its broader terms and its types. */
-    Set<String> answersFor(Iri term) {
+    Set<String> matchedBy(Iri term) {
         Set<String> found = new HashSet<>();
         add(found, term.value(), "");
         int node = node(term);
@@ -385,8 +385,8 @@ public final class Closure {
         return found;
     }
 
-    /** Like {@link #answersFor} for a predicate. Terms that match only when swapped get a marker suffix. */
-    Set<String> answersForPredicate(Iri term) {
+    /** Like {@link #matchedBy} for a predicate. Terms that match only when swapped get a marker suffix. */
+    Set<String> matchedByPredicate(Iri term) {
         Set<String> found = new HashSet<>();
         add(found, term.value(), "");
         int node = node(term);

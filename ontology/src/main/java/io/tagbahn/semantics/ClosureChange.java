@@ -79,11 +79,11 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
     private record Difference(Set<String> gained, Set<String> lost) {
 
         static Difference ofTerm(Closure before, Closure after, Iri term) {
-            return of(before.answersFor(term), after.answersFor(term));
+            return of(before.matchedBy(term), after.matchedBy(term));
         }
 
         static Difference ofPredicate(Closure before, Closure after, Iri term) {
-            return of(before.answersForPredicate(term), after.answersForPredicate(term));
+            return of(before.matchedByPredicate(term), after.matchedByPredicate(term));
         }
 
         private static Difference of(Set<String> before, Set<String> after) {

@@ -41,13 +41,13 @@ final class DomainRangeCheck {
         if (!closure.knows(term)) {
             return false; // unknown terms get their own warning
         }
-        Set<String> answered = closure.answersFor(term);
+        Set<String> answered = closure.matchedBy(term);
         for (String named : classes) {
             if (Vocabulary.isReserved(named) || answered.contains("<" + named + ">")) {
                 return false;
             }
             // A broader term is no conflict: some works may be books.
-            if (closure.answersFor(new Iri(named)).contains(term.ntriples())) {
+            if (closure.matchedBy(new Iri(named)).contains(term.ntriples())) {
                 return false;
             }
         }

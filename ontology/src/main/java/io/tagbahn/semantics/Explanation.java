@@ -31,13 +31,13 @@ final class Explanation {
         } else if (pattern instanceof TagPattern.Shape shape && tag instanceof Statement statement) {
             Term subject = otherWay ? statement.object() : statement.subject();
             Term object = otherWay ? statement.subject() : statement.object();
-            shape.subject().ifPresent(asked -> explanation.term(asked, subject));
+            shape.subject().ifPresent(requested -> explanation.term(requested, subject));
             if (shape.predicate().isPresent()) {
                 explanation.predicate(shape.predicate().get(), statement.predicate(), otherWay);
             } else if (otherWay) {
                 explanation.anySwapped(statement.predicate());
             }
-            shape.object().ifPresent(asked -> explanation.term(asked, object));
+            shape.object().ifPresent(requested -> explanation.term(requested, object));
         }
         return explanation.axioms;
     }
@@ -52,17 +52,17 @@ final class Explanation {
         throw new IllegalArgumentException("a plain name is not a concept: " + tag.spelling());
     }
 
-    private void term(Term asked, Term advertised) {
-        if (asked instanceof Iri from && advertised instanceof Iri to && !from.equals(to)) {
-            way(closure.terms(), closure.node(from), closure.node(to));
+    private void term(Term requested, Term advertised) {
+        if (requested instanceof Iri from && advertised instanceof Iri to && !from.equals(to)) {
+            appendPath(closure.terms(), closure.node(from), closure.node(to));
         }
     }
 
-    private void predicate(Iri asked, Iri advertised, boolean swapped) {
-        if (swapped || !asked.equals(advertised)) {
-            way(
+    private void predicate(Iri requested, Iri advertised, boolean swapped) {
+        if (swapped || !requested.equals(advertised)) {
+            appendPath(
                     closure.predicates(),
-                    closure.predicateNode(closure.node(asked), false),
+                    closure.predicateNode(closure.node(requested), false),
                     closure.predicateNode(closure.node(advertised), swapped));
         }
     }
@@ -74,26 +74,26 @@ final class Explanation {
         append(fromTag);
     }
 
-    private void way(Hierarchy hierarchy, int asked, int advertised) {
-        int askedClass = hierarchy.classOf(asked);
+    private void appendPath(Hierarchy hierarchy, int requested, int advertised) {
+        int requestedClass = hierarchy.classOf(requested);
         int advertisedClass = hierarchy.classOf(advertised);
-        if (askedClass == advertisedClass) {
-            append(hierarchy.path(asked, advertised));
+        if (requestedClass == advertisedClass) {
+            append(hierarchy.path(requested, advertised));
             return;
         }
-        int up = hierarchy.narrower(askedClass).distance(advertisedClass);
-        int down = hierarchy.broader(askedClass).distance(advertisedClass);
+        int up = hierarchy.narrower(requestedClass).distance(advertisedClass);
+        int down = hierarchy.broader(requestedClass).distance(advertisedClass);
         boolean isNarrower = switch (degree) {
             case EXACT, SPECIALISES -> true;
             case GENERALISES -> false;
             case OVERLAP -> down < 0 || (up >= 0 && up <= down);
         };
         if (isNarrower) {
-            List<Integer> fromTag = new ArrayList<>(hierarchy.pathFromInstance(advertised, asked));
+            List<Integer> fromTag = new ArrayList<>(hierarchy.pathFromInstance(advertised, requested));
             Collections.reverse(fromTag);
             append(fromTag);
         } else {
-            append(hierarchy.path(asked, advertised));
+            append(hierarchy.path(requested, advertised));
         }
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Hierarchy {
 
     /** Maximum total size of the cached reachable sets. Further sets are computed for each query. */
-    private static final int REMEMBERED_MAX = 500_000;
+    private static final int CACHED_MAX = 500_000;
 
     private final IntGraph broader;
     private final IntGraph types;
@@ -37,7 +37,7 @@ final class Hierarchy {
 
     private final AtomicReferenceArray<@Nullable ReachableClasses> broaderReaches;
     private final AtomicReferenceArray<@Nullable ReachableClasses> narrowerReaches;
-    private final AtomicInteger remembered = new AtomicInteger();
+    private final AtomicInteger cachedSize = new AtomicInteger();
 
     /**
      * @param broader edges from each node to its broader nodes, labelled with axioms
@@ -73,8 +73,8 @@ final class Hierarchy {
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = spread(of, broaderClasses);
-        return remember(broaderReaches, of, found.withoutFirst());
+        ReachableClasses.Builder found = breadthFirst(of, broaderClasses);
+        return cache(broaderReaches, of, found.withoutFirst());
     }
 
     /** Returns the classes narrower than a class, and the instances of any of these or of the class itself. */
@@ -83,7 +83,7 @@ final class Hierarchy {
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = spread(of, narrowerClasses);
+        ReachableClasses.Builder found = breadthFirst(of, narrowerClasses);
         int below = found.size();
         for (int i = 0; i < below; i++) {
             int c = found.classAt(i);
@@ -93,7 +93,7 @@ final class Hierarchy {
                 found.addNearest(instanceClasses.target(edge), distance);
             }
         }
-        return remember(narrowerReaches, of, found.withoutFirst());
+        return cache(narrowerReaches, of, found.withoutFirst());
     }
 
     /** Visits every node that the given node matches when advertised, including itself. */
@@ -153,11 +153,11 @@ final class Hierarchy {
     }
 
     private List<Integer> path(int from, IntPredicate isGoal, boolean mayBeInstance) {
-        Map<Long, Way> ways = new HashMap<>();
-        PriorityQueue<Way> frontier = new PriorityQueue<>();
-        frontier.add(new Way(from, false, 0, 0, -1, null));
+        Map<Long, PathNode> ways = new HashMap<>();
+        PriorityQueue<PathNode> frontier = new PriorityQueue<>();
+        frontier.add(new PathNode(from, false, 0, 0, -1, null));
         while (!frontier.isEmpty()) {
-            Way way = frontier.remove();
+            PathNode way = frontier.remove();
             if (ways.putIfAbsent(way.state(), way) != null) {
                 continue;
             }
@@ -167,25 +167,25 @@ final class Hierarchy {
             for (int edge = broader.first(way.node); edge < broader.first(way.node + 1); edge++) {
                 int next = broader.target(edge);
                 int step = classOf[next] == classOf[way.node] ? 0 : 1;
-                frontier.add(new Way(next, way.typed, way.steps + step, way.length + 1, broader.label(edge), way));
+                frontier.add(new PathNode(next, way.typed, way.steps + step, way.length + 1, broader.label(edge), way));
             }
             if (mayBeInstance && !way.typed && classOf[way.node] == classOf[from]) {
                 for (int edge = types.first(way.node); edge < types.first(way.node + 1); edge++) {
-                    frontier.add(
-                            new Way(types.target(edge), true, way.steps + 1, way.length + 1, types.label(edge), way));
+                    frontier.add(new PathNode(
+                            types.target(edge), true, way.steps + 1, way.length + 1, types.label(edge), way));
                 }
             }
         }
         return List.of();
     }
 
-    private record Way(
+    private record PathNode(
             int node,
             boolean typed,
             int steps,
             int length,
             int axiom,
-            @Nullable Way before) implements Comparable<Way> {
+            @Nullable PathNode before) implements Comparable<PathNode> {
 
         long state() {
             return (long) node << 1 | (typed ? 1 : 0);
@@ -193,7 +193,7 @@ final class Hierarchy {
 
         List<Integer> axioms() {
             List<Integer> reversed = new ArrayList<>();
-            for (Way way = this; way.before != null; way = way.before) {
+            for (PathNode way = this; way.before != null; way = way.before) {
                 reversed.add(way.axiom);
             }
             Collections.reverse(reversed);
@@ -201,7 +201,7 @@ final class Hierarchy {
         }
 
         @Override
-        public int compareTo(Way other) {
+        public int compareTo(PathNode other) {
             int order = Integer.compare(steps, other.steps);
             if (order == 0) {
                 order = Integer.compare(length, other.length);
@@ -210,7 +210,7 @@ final class Hierarchy {
         }
     }
 
-    private ReachableClasses.Builder spread(int start, IntGraph graph) {
+    private ReachableClasses.Builder breadthFirst(int start, IntGraph graph) {
         ReachableClasses.Builder found = new ReachableClasses.Builder();
         found.add(start, 0);
         for (int i = 0; i < found.size(); i++) {
@@ -223,10 +223,10 @@ final class Hierarchy {
         return found;
     }
 
-    private ReachableClasses remember(
+    private ReachableClasses cache(
             AtomicReferenceArray<@Nullable ReachableClasses> reaches, int of, ReachableClasses reach) {
-        if (remembered.get() + reach.size() <= REMEMBERED_MAX && reaches.compareAndSet(of, null, reach)) {
-            remembered.addAndGet(reach.size());
+        if (cachedSize.get() + reach.size() <= CACHED_MAX && reaches.compareAndSet(of, null, reach)) {
+            cachedSize.addAndGet(reach.size());
         }
         return reach;
     }

@@ -31,11 +31,11 @@ final class OntologyLint {
     }
 
     static List<String> of(Closure closure, Ontology ontology) {
-        OntologyLint oddities = new OntologyLint(closure, ontology);
-        oddities.unknownTerms();
-        oddities.circles();
-        oddities.contradictions();
-        return oddities.found;
+        OntologyLint lint = new OntologyLint(closure, ontology);
+        lint.unknownTerms();
+        lint.cycles();
+        lint.contradictions();
+        return lint.found;
     }
 
     private void unknownTerms() {
@@ -52,8 +52,8 @@ final class OntologyLint {
         }
     }
 
-    private void circles() {
-        Map<Integer, Set<String>> circles = new LinkedHashMap<>();
+    private void cycles() {
+        Map<Integer, Set<String>> cycles = new LinkedHashMap<>();
         for (Axiom axiom : ontology.stated().axioms()) {
             boolean below = axiom.kind().effect() == AxiomKind.Effect.BELOW
                     || axiom.kind().effect() == AxiomKind.Effect.ABOVE;
@@ -63,15 +63,15 @@ final class OntologyLint {
                     && from >= 0
                     && to >= 0
                     && closure.terms().classOf(from) == closure.terms().classOf(to)) {
-                circles.computeIfAbsent(closure.terms().classOf(from), fresh -> new TreeSet<>())
+                cycles.computeIfAbsent(closure.terms().classOf(from), fresh -> new TreeSet<>())
                         .addAll(List.of(axiom.subject(), axiom.object()));
             }
         }
-        circles.values().stream()
+        cycles.values().stream()
                 .limit(EACH_MAX)
                 .forEach(members -> found.add("a cycle: " + members.size()
                         + " terms are narrower than each other and count as equivalent, " + listed(members)));
-        more(circles.size(), "cycles");
+        more(cycles.size(), "cycles");
     }
 
     private void contradictions() {

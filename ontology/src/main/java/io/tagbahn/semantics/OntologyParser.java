@@ -86,10 +86,10 @@ public final class OntologyParser {
 
     private Ontology read(Iri iri, RdfFormat format, byte[] document) {
         Jena.start();
-        String text = harmlessText(format, document);
+        String text = precheckedText(format, document);
         RdfTerms terms = new RdfTerms(OntologyLimits.iriCharsMax(text.length()));
-        Complaints complaints = new Complaints();
-        Sink sink = new Sink(limits.triplesMax(), complaints);
+        ErrorCollector errors = new ErrorCollector();
+        Sink sink = new Sink(limits.triplesMax(), errors);
         try {
             RDFParser.create()
                     .source(new StringReader(text))
@@ -98,7 +98,7 @@ public final class OntologyParser {
                     .resolveURIs(true)
                     .checking(true)
                     .factory(terms)
-                    .errorHandler(complaints)
+                    .errorHandler(errors)
                     .httpClient(Jena.NO_NETWORK)
                     .streamManager(new StreamManager())
                     // The options cache loaded contexts, so each document gets new ones.
@@ -106,13 +106,13 @@ public final class OntologyParser {
                     .build()
                     .parse(sink);
         } catch (RuntimeException e) {
-            throw refusal(e, terms, complaints, text);
+            throw toBadDocument(e, terms, errors, text);
         }
-        return new Ontology(iri, sha256(document), sink.graph, complaints.warnings());
+        return new Ontology(iri, sha256(document), sink.graph, errors.warnings());
     }
 
     /** Decodes the document and rejects input that Jena's parsers would wrongly accept, fetch or crash on. */
-    private String harmlessText(RdfFormat format, byte[] document) {
+    private String precheckedText(RdfFormat format, byte[] document) {
         if (format == RdfFormat.RDF_XML) {
             return XmlPrecheck.check(document, limits.nestingMax());
         }
@@ -125,12 +125,12 @@ public final class OntologyParser {
         return text;
     }
 
-    private static BadDocument refusal(RuntimeException e, RdfTerms terms, Complaints complaints, String text) {
+    private static BadDocument toBadDocument(RuntimeException e, RdfTerms terms, ErrorCollector errors, String text) {
         RdfTerms.BadIri iri = terms.refused();
         if (iri != null) {
             String reason = "<" + iri.iri() + "> " + iri.reason();
-            if (complaints.lastLine() > 0 && complaints.lastMessage().contains(iri.iri())) {
-                return BadDocument.at(complaints.lastLine(), complaints.lastColumn(), reason);
+            if (errors.lastLine() > 0 && errors.lastMessage().contains(iri.iri())) {
+                return BadDocument.at(errors.lastLine(), errors.lastColumn(), reason);
             }
             int written = text.indexOf(iri.iri());
             return written < 0 ? BadDocument.anywhere(reason) : BadDocument.at(text, written, reason);
@@ -141,7 +141,7 @@ public final class OntologyParser {
         if (e.getCause() instanceof BadDocument bad) {
             return bad;
         }
-        return BadDocument.at(complaints.lastLine(), complaints.lastColumn(), String.valueOf(e.getMessage()));
+        return BadDocument.at(errors.lastLine(), errors.lastColumn(), String.valueOf(e.getMessage()));
     }
 
     private static JsonLdOptions jsonLdOptions() {
@@ -174,13 +174,13 @@ public final class OntologyParser {
 
         private final Graph graph = GraphFactory.createDefaultGraph();
         private final int triplesMax;
-        private final Complaints complaints;
+        private final ErrorCollector errors;
         private int count;
         private boolean hasNamedGraphs;
 
-        Sink(int triplesMax, Complaints complaints) {
+        Sink(int triplesMax, ErrorCollector errors) {
             this.triplesMax = triplesMax;
-            this.complaints = complaints;
+            this.errors = errors;
         }
 
         @Override
@@ -197,13 +197,13 @@ public final class OntologyParser {
                 triple(quad.asTriple());
             } else if (!hasNamedGraphs) {
                 hasNamedGraphs = true;
-                complaints.warning("the named graphs in the document are ignored", -1, -1);
+                errors.warning("the named graphs in the document are ignored", -1, -1);
             }
         }
     }
 
     /** Collects warnings and throws on the first error. */
-    private static final class Complaints implements ErrorHandler {
+    private static final class ErrorCollector implements ErrorHandler {
 
         private final List<String> warnings = new ArrayList<>();
         private int dropped;

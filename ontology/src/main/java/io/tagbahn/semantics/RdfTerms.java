@@ -21,7 +21,7 @@ final class RdfTerms extends FactoryRDFStd {
     private static final int CHECKED_MAX = 200_000;
 
     /** Characters of an overlong IRI to show in the error. */
-    private static final int TOLD_CHARS = 100;
+    private static final int SHOWN_CHARS = 100;
 
     private final long iriCharsMax;
     private final Map<String, Node> checked = new HashMap<>();
@@ -66,7 +66,7 @@ final class RdfTerms extends FactoryRDFStd {
         iriChars += iri.length();
         if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
             throw refuse(
-                    iri.substring(0, TOLD_CHARS),
+                    iri.substring(0, SHOWN_CHARS),
                     new InvalidArgument(
                             "iri",
                             "begins an IRI of " + iri.length() + " characters, which exceeds the limit of "

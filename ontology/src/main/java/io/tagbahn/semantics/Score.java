@@ -55,20 +55,20 @@ final class Score {
     }
 
     /** Scores a single position, for tag 0. */
-    static long one(PositionFilter side, int advertised, MatchMode mode, boolean otherWay) {
-        if (side.isExact(advertised)) {
+    static long one(PositionFilter filter, int advertised, MatchMode mode, boolean otherWay) {
+        if (filter.isExact(advertised)) {
             return of(Degree.EXACT, 0, 0, otherWay);
         }
-        int up = side.stepsUp(advertised);
+        int up = filter.stepsUp(advertised);
         if (up >= 0 && mode != MatchMode.COVER) {
             return of(Degree.SPECIALISES, up, 0, otherWay);
         }
-        int down = side.stepsDown(advertised);
+        int down = filter.stepsDown(advertised);
         return down >= 0 && mode != MatchMode.SPECIALISE ? of(Degree.GENERALISES, down, 0, otherWay) : NONE;
     }
 
     /** Scores a statement over its three positions. */
-    static long three(PositionFilter[] sides, int[] advertised, MatchMode mode, int tag, boolean otherWay) {
+    static long three(PositionFilter[] filters, int[] advertised, MatchMode mode, int tag, boolean otherWay) {
         boolean exact = true;
         boolean narrower = true;
         boolean broader = true;
@@ -76,11 +76,11 @@ final class Score {
         int stepsDown = 0;
         int stepsMixed = 0;
         for (int i = 0; i < 3; i++) {
-            if (sides[i].isExact(advertised[i])) {
+            if (filters[i].isExact(advertised[i])) {
                 continue;
             }
-            int up = sides[i].stepsUp(advertised[i]);
-            int down = sides[i].stepsDown(advertised[i]);
+            int up = filters[i].stepsUp(advertised[i]);
+            int down = filters[i].stepsDown(advertised[i]);
             if (up < 0 && down < 0) {
                 return NONE;
             }

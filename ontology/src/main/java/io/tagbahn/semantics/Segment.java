@@ -21,7 +21,7 @@ final class Segment {
 
     private final Closure closure;
     private final String[] tags;
-    private final BitSet gone;
+    private final BitSet deleted;
     private final Columns columns;
     private final Postings concepts;
     private final Postings subjects;
@@ -35,11 +35,11 @@ final class Segment {
         private final int[] predicate;
         private final int[] object;
         private final BitSet literals;
-        private final UnknownTermIds ownTerms;
+        private final UnknownTermIds unknownTerms;
 
         Columns(String[] tags) {
             int size = tags.length;
-            ownTerms = new UnknownTermIds(tags);
+            unknownTerms = new UnknownTermIds(tags);
             concept = new int[size];
             subject = new int[size];
             predicate = new int[size];
@@ -52,12 +52,12 @@ final class Segment {
     Segment(Closure closure, List<String> sorted) {
         this.closure = closure;
         this.tags = sorted.toArray(new String[0]);
-        this.gone = new BitSet();
+        this.deleted = new BitSet();
         this.columns = new Columns(tags);
         for (int i = 0; i < tags.length; i++) {
-            fill(i);
+            indexTag(i);
         }
-        columns.ownTerms.trim();
+        columns.unknownTerms.trim();
         int terms = closure.terms().classes();
         this.concepts = new Postings(columns.concept, terms);
         this.subjects = new Postings(columns.subject, terms);
@@ -65,10 +65,10 @@ final class Segment {
         this.objects = new Postings(columns.object, terms);
     }
 
-    private Segment(Segment of, BitSet gone) {
+    private Segment(Segment of, BitSet deleted) {
         this.closure = of.closure;
         this.tags = of.tags;
-        this.gone = gone;
+        this.deleted = deleted;
         this.columns = of.columns;
         this.concepts = of.concepts;
         this.subjects = of.subjects;
@@ -77,13 +77,13 @@ final class Segment {
     }
 
     Segment without(BitSet ids) {
-        BitSet all = (BitSet) gone.clone();
+        BitSet all = (BitSet) deleted.clone();
         all.or(ids);
         return new Segment(this, all);
     }
 
     int size() {
-        return tags.length - gone.cardinality();
+        return tags.length - deleted.cardinality();
     }
 
     int slotsUsed() {
@@ -93,25 +93,25 @@ final class Segment {
     /** Returns a tag's id, or a negative number if it is absent or deleted. */
     int find(String spelling) {
         int i = Arrays.binarySearch(tags, spelling, Tag.SPELLING_ORDER);
-        return i >= 0 && !gone.get(i) ? i : -1;
+        return i >= 0 && !deleted.get(i) ? i : -1;
     }
 
     String tag(int id) {
         return tags[id];
     }
 
-    boolean isGone(int id) {
-        return gone.get(id);
+    boolean isDeleted(int id) {
+        return deleted.get(id);
     }
 
     /** Returns the scores of all matching tags, best first. */
     long[] match(MatchQuery query) {
         Scores scores = new Scores();
         if (query.pattern() instanceof TagPattern.Concept concept) {
-            PositionFilter side = side(concept.concept(), query.mode());
-            scan(side, concepts, query.mode(), false, scores);
+            PositionFilter filter = filter(concept.concept(), query.mode());
+            scan(filter, concepts, query.mode(), false, scores);
             if (query.subjects()) {
-                scan(side, subjects, query.mode(), true, scores);
+                scan(filter, subjects, query.mode(), true, scores);
             }
         } else if (query.pattern() instanceof TagPattern.Shape shape) {
             matchShape(shape, query.mode(), scores);
@@ -119,16 +119,16 @@ final class Segment {
         return scores.bestFirst();
     }
 
-    private void scan(PositionFilter side, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
-        for (int slot : side.slots(postings)) {
+    private void scan(PositionFilter filter, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
+        for (int slot : filter.slots(postings)) {
             // All tags of a slot share a class, and therefore a degree and distance.
-            long score = Score.one(side, postings.classAt(slot), mode, otherWay);
+            long score = Score.one(filter, postings.classAt(slot), mode, otherWay);
             if (score == Score.NONE) {
                 continue;
             }
             for (int i = 0; i < postings.count(slot); i++) {
                 int tag = postings.tag(slot, i);
-                if (!gone.get(tag)) {
+                if (!deleted.get(tag)) {
                     scores.add(Score.ofTag(score, tag));
                 }
             }
@@ -136,29 +136,30 @@ final class Segment {
     }
 
     private void matchShape(TagPattern.Shape shape, MatchMode mode, Scores scores) {
-        PositionFilter subject = shape.subject().map(iri -> side(iri, mode)).orElse(PositionFilter.ANYTHING);
-        PositionFilter object = shape.object().map(term -> side(term, mode)).orElse(PositionFilter.ANYTHING);
+        PositionFilter subject = shape.subject().map(iri -> filter(iri, mode)).orElse(PositionFilter.ANYTHING);
+        PositionFilter object = shape.object().map(term -> filter(term, mode)).orElse(PositionFilter.ANYTHING);
         PositionFilter forward =
-                shape.predicate().map(iri -> predicateSide(iri, mode, false)).orElse(PositionFilter.ANYTHING);
+                shape.predicate().map(iri -> predicateFilter(iri, mode, false)).orElse(PositionFilter.ANYTHING);
         statements(new PositionFilter[] {subject, forward, object}, mode, false, scores);
         if (closure.hasSwaps()) {
-            PositionFilter swapped =
-                    shape.predicate().map(iri -> predicateSide(iri, mode, true)).orElse(PositionFilter.ANYTHING);
+            PositionFilter swapped = shape.predicate()
+                    .map(iri -> predicateFilter(iri, mode, true))
+                    .orElse(PositionFilter.ANYTHING);
             statements(new PositionFilter[] {object, swapped, subject}, mode, true, scores);
         }
     }
 
     /** Walks the position with the shortest posting lists, and checks the other two positions of each statement. */
-    private void statements(PositionFilter[] sides, MatchMode mode, boolean swapped, Scores scores) {
+    private void statements(PositionFilter[] filters, MatchMode mode, boolean swapped, Scores scores) {
         Postings[] postings = {subjects, predicates, objects};
         int[] slots = {};
         Postings walked = subjects;
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
-            if (sides[i].isAnything()) {
+            if (filters[i].isAnything()) {
                 continue;
             }
-            int[] candidates = sides[i].slots(postings[i]);
+            int[] candidates = filters[i].slots(postings[i]);
             long count = 0;
             for (int slot : candidates) {
                 count += postings[i].count(slot);
@@ -173,13 +174,13 @@ final class Segment {
         for (int slot : slots) {
             for (int i = 0; i < walked.count(slot); i++) {
                 int tag = walked.tag(slot, i);
-                if (gone.get(tag) || (swapped && !maySwap(tag, sides[1]))) {
+                if (deleted.get(tag) || (swapped && !maySwap(tag, filters[1]))) {
                     continue;
                 }
                 advertised[0] = columns.subject[tag];
                 advertised[1] = columns.predicate[tag];
                 advertised[2] = columns.object[tag];
-                scores.add(Score.three(sides, advertised, mode, tag, swapped));
+                scores.add(Score.three(filters, advertised, mode, tag, swapped));
             }
         }
     }
@@ -190,10 +191,10 @@ final class Segment {
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));
     }
 
-    private PositionFilter side(Term term, MatchMode mode) {
+    private PositionFilter filter(Term term, MatchMode mode) {
         int node = term instanceof Iri iri ? closure.node(iri) : NO_CLASS;
         if (node < 0) {
-            return ownSide(term, closure.terms());
+            return unknownTermFilter(term, closure.terms());
         }
         Hierarchy terms = closure.terms();
         int exact = terms.classOf(node);
@@ -203,12 +204,12 @@ final class Segment {
                 mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : terms.broader(exact));
     }
 
-    private PositionFilter predicateSide(Iri term, MatchMode mode, boolean swapped) {
+    private PositionFilter predicateFilter(Iri term, MatchMode mode, boolean swapped) {
         int node = closure.node(term);
         if (node < 0) {
             return swapped
                     ? new PositionFilter(NO_CLASS, ReachableClasses.NOTHING, ReachableClasses.NOTHING)
-                    : ownSide(term, closure.predicates());
+                    : unknownTermFilter(term, closure.predicates());
         }
         Hierarchy predicateOrder = closure.predicates();
         int exact = predicateOrder.classOf(closure.predicateNode(node, swapped));
@@ -218,8 +219,8 @@ final class Segment {
                 mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : predicateOrder.broader(exact));
     }
 
-    private PositionFilter ownSide(Term term, Hierarchy hierarchy) {
-        int own = columns.ownTerms.find(term instanceof Iri iri ? iri.value() : term.ntriples());
+    private PositionFilter unknownTermFilter(Term term, Hierarchy hierarchy) {
+        int own = columns.unknownTerms.find(term instanceof Iri iri ? iri.value() : term.ntriples());
         return new PositionFilter(
                 own == UnknownTermIds.ABSENT ? NO_CLASS : hierarchy.classes() + own,
                 ReachableClasses.NOTHING,
@@ -231,7 +232,7 @@ final class Segment {
      *
      * <p> o}, and IRIs contain no angle brackets.
      */
-    private void fill(int id) {
+    private void indexTag(int id) {
         String tag = tags[id];
         if (tag.charAt(0) != '<') {
             columns.concept[id] = termClass(id, 0, tag.length());
@@ -258,14 +259,14 @@ final class Segment {
         int node = closure.node(term);
         return node >= 0
                 ? closure.terms().classOf(node)
-                : closure.terms().classes() + columns.ownTerms.number(term, id, start);
+                : closure.terms().classes() + columns.unknownTerms.number(term, id, start);
     }
 
     private int predicateClass(String term, int id, int start) {
         int node = closure.node(term);
         return node >= 0
                 ? closure.predicates().classOf(closure.predicateNode(node, false))
-                : closure.predicates().classes() + columns.ownTerms.number(term, id, start);
+                : closure.predicates().classes() + columns.unknownTerms.number(term, id, start);
     }
 
     /** Collects scores. A tag that matches both ways keeps the better score. */

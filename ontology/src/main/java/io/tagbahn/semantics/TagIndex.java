@@ -91,19 +91,19 @@ public final class TagIndex {
     public TagIndex withSpellings(Collection<String> added, Collection<String> removed) {
         List<Segment> next = new ArrayList<>();
         List<String> loose = new ArrayList<>(added);
-        BitSet[] gone = new BitSet[segments.size()];
+        BitSet[] deleted = new BitSet[segments.size()];
         for (String spelling : removed) {
             for (int i = 0; i < segments.size(); i++) {
                 int id = segments.get(i).find(spelling);
                 if (id >= 0) {
-                    gone[i] = gone[i] == null ? new BitSet() : gone[i];
-                    gone[i].set(id);
+                    deleted[i] = deleted[i] == null ? new BitSet() : deleted[i];
+                    deleted[i].set(id);
                 }
             }
         }
         for (int i = 0; i < segments.size(); i++) {
             Segment segment =
-                    gone[i] == null ? segments.get(i) : segments.get(i).without(gone[i]);
+                    deleted[i] == null ? segments.get(i) : segments.get(i).without(deleted[i]);
             if (segment.size() * 2 >= segment.slotsUsed()) {
                 next.add(segment);
             } else {
@@ -208,7 +208,7 @@ public final class TagIndex {
 
     private static void addLive(Segment segment, List<String> into) {
         for (int i = 0; i < segment.slotsUsed(); i++) {
-            if (!segment.isGone(i)) {
+            if (!segment.isDeleted(i)) {
                 into.add(segment.tag(i));
             }
         }

@@ -38,7 +38,7 @@ final class TurtlePrecheck {
                     nesting--;
                     at++;
                 }
-                case '{', '}' -> throw complaint(at, "'" + c + "' (graphs and annotations are not Turtle 1.1)");
+                case '{', '}' -> throw error(at, "'" + c + "' (graphs and annotations are not Turtle 1.1)");
                 // An escape in a local name: the next character is neither a bracket nor the start of a comment.
                 case '\\' -> at += 2;
                 default -> at++;
@@ -48,7 +48,7 @@ final class TurtlePrecheck {
 
     private void open() {
         if (++nesting > nestingMax) {
-            throw complaint(at, "nested deeper than " + nestingMax + " levels");
+            throw error(at, "nested deeper than " + nestingMax + " levels");
         }
         at++;
     }
@@ -62,13 +62,13 @@ final class TurtlePrecheck {
     private void iri() {
         int start = at;
         if (text.startsWith("<<", at)) {
-            throw complaint(at, "'<<' (triples within triples are not Turtle 1.1)");
+            throw error(at, "'<<' (triples within triples are not Turtle 1.1)");
         }
         StringBuilder value = new StringBuilder();
         at++;
         while (true) {
             if (at >= text.length()) {
-                throw complaint(start, "'<' without '>'");
+                throw error(start, "'<' without '>'");
             }
             char c = text.charAt(at);
             if (c == '>') {
@@ -78,7 +78,7 @@ final class TurtlePrecheck {
             if (c == '\\') {
                 unicodeEscape(value);
             } else if (c <= 0x20) {
-                throw complaint(at, "a space or control character within an IRI");
+                throw error(at, "a space or control character within an IRI");
             } else {
                 value.append(c);
                 at++;
@@ -89,20 +89,20 @@ final class TurtlePrecheck {
 
     private void checkIri(String iri, int start) {
         if (iri.startsWith("_:")) {
-            throw complaint(start, "<" + iri + "> is not an IRI (a blank node is written without brackets)");
+            throw error(start, "<" + iri + "> is not an IRI (a blank node is written without brackets)");
         }
         int colon = iri.indexOf(':');
         if (colon > 0 && iri.substring(0, colon).matches("[A-Za-z][A-Za-z0-9+.-]*")) {
             try {
                 new Iri(iri);
             } catch (InvalidArgument e) {
-                throw complaint(start, "<" + iri + "> " + e.reason());
+                throw error(start, "<" + iri + "> " + e.reason());
             }
         }
         for (int i = 0; i < iri.length(); i++) {
             char c = iri.charAt(i);
             if (c <= 0x20 || "<>\"{}|\\^`".indexOf(c) >= 0) {
-                throw complaint(start, "<" + iri + "> contains a character that is not allowed in an IRI");
+                throw error(start, "<" + iri + "> contains a character that is not allowed in an IRI");
             }
         }
     }
@@ -119,7 +119,7 @@ final class TurtlePrecheck {
                 ignored.setLength(0);
             } else if (c != quote) {
                 if (!isLong && (c == '\n' || c == '\r')) {
-                    throw complaint(at, "a line break within a string");
+                    throw error(at, "a line break within a string");
                 }
                 at++;
             } else if (!isLong) {
@@ -132,7 +132,7 @@ final class TurtlePrecheck {
                 at++;
             }
         }
-        throw complaint(start, "unterminated string");
+        throw error(start, "unterminated string");
     }
 
     private void escape(StringBuilder out) {
@@ -148,7 +148,7 @@ final class TurtlePrecheck {
         char kind = at + 1 < text.length() ? text.charAt(at + 1) : '\0';
         int digits = kind == 'u' ? 4 : kind == 'U' ? 8 : 0;
         if (digits == 0) {
-            throw complaint(at, "invalid escape");
+            throw error(at, "invalid escape");
         }
         int end = at + 2 + digits;
         long value = end > text.length() ? -1 : 0;
@@ -158,17 +158,17 @@ final class TurtlePrecheck {
             value = digit < 0 ? -1 : value * 16 + digit;
         }
         if (value < 0) {
-            throw complaint(at, "\\" + kind + " without " + digits + " hexadecimal digits");
+            throw error(at, "\\" + kind + " without " + digits + " hexadecimal digits");
         }
         if (value > Character.MAX_CODE_POINT
                 || (value >= Character.MIN_SURROGATE && value <= Character.MAX_SURROGATE)) {
-            throw complaint(at, "the escape " + text.substring(at, end) + " is not valid Unicode");
+            throw error(at, "the escape " + text.substring(at, end) + " is not valid Unicode");
         }
         out.appendCodePoint((int) value);
         at = end;
     }
 
-    private BadDocument complaint(int offset, String what) {
+    private BadDocument error(int offset, String what) {
         return BadDocument.at(text, offset, what);
     }
 }

@@ -52,19 +52,19 @@ final class XmlPrecheck {
 
     /** Checks a document and returns its text without DOCTYPE and entities. */
     static String check(byte[] document, int nestingMax) {
-        Sentry sentry = new Sentry(Math.min(nestingMax, NESTING_MAX));
+        Handler handler = new Handler(Math.min(nestingMax, NESTING_MAX));
         try {
-            reader(sentry).parse(new InputSource(new ByteArrayInputStream(document)));
+            reader(handler).parse(new InputSource(new ByteArrayInputStream(document)));
         } catch (SAXParseException e) {
             throw BadDocument.at(e.getLineNumber(), e.getColumnNumber(), String.valueOf(e.getMessage()));
         } catch (SAXException | IOException e) {
-            throw BadDocument.at(sentry.line(), sentry.column(), String.valueOf(e.getMessage()));
+            throw BadDocument.at(handler.line(), handler.column(), String.valueOf(e.getMessage()));
         }
-        String text = DocumentText.decode(document, sentry.charset());
-        return sentry.hasDocType ? new EntityExpansion(text, sentry.entities).expanded() : text;
+        String text = DocumentText.decode(document, handler.charset());
+        return handler.hasDocType ? new EntityExpansion(text, handler.entities).expanded() : text;
     }
 
-    private static XMLReader reader(Sentry sentry) throws SAXException {
+    private static XMLReader reader(Handler handler) throws SAXException {
         try {
             SAXParserFactory factory = SAXParserFactory.newDefaultInstance();
             factory.setNamespaceAware(true);
@@ -81,11 +81,11 @@ final class XmlPrecheck {
             reader.setFeature(SAX_FEATURE + "external-general-entities", false);
             reader.setFeature(SAX_FEATURE + "external-parameter-entities", false);
             reader.setFeature("http://apache.org/xml/features/nonvalidating/load-external-dtd", false);
-            reader.setProperty("http://xml.org/sax/properties/lexical-handler", sentry);
-            reader.setProperty("http://xml.org/sax/properties/declaration-handler", sentry);
-            reader.setContentHandler(sentry);
-            reader.setEntityResolver(sentry);
-            reader.setErrorHandler(sentry);
+            reader.setProperty("http://xml.org/sax/properties/lexical-handler", handler);
+            reader.setProperty("http://xml.org/sax/properties/declaration-handler", handler);
+            reader.setContentHandler(handler);
+            reader.setEntityResolver(handler);
+            reader.setErrorHandler(handler);
             return reader;
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException("the JDK's XML parser lacks namespaces", e);
@@ -93,7 +93,7 @@ final class XmlPrecheck {
     }
 
     /** Checks the SAX events of one document. */
-    private static final class Sentry extends DefaultHandler2 {
+    private static final class Handler extends DefaultHandler2 {
 
         private final int nestingMax;
         private final Map<String, String> entities = new HashMap<>();
@@ -102,7 +102,7 @@ final class XmlPrecheck {
         private boolean hasDocType;
         private int nesting;
 
-        Sentry(int nestingMax) {
+        Handler(int nestingMax) {
             this.nestingMax = nestingMax;
         }
 
@@ -127,14 +127,14 @@ final class XmlPrecheck {
         public void startDTD(String name, @Nullable String publicId, @Nullable String systemId) {
             hasDocType = true;
             if (publicId != null || systemId != null) {
-                throw complaint("a DOCTYPE outside the document (nothing is fetched)");
+                throw invalid("a DOCTYPE outside the document (nothing is fetched)");
             }
         }
 
         @Override
         public void internalEntityDecl(String name, String value) {
             if (value.indexOf('<') >= 0) {
-                throw complaint("the entity '" + name + "' contains markup");
+                throw invalid("the entity '" + name + "' contains markup");
             }
             // The first declaration binds (XML 1.0, section 4.2).
             entities.putIfAbsent(name, value);
@@ -142,24 +142,24 @@ final class XmlPrecheck {
 
         @Override
         public void externalEntityDecl(String name, @Nullable String publicId, String systemId) {
-            throw complaint("the entity '" + name + "' is outside the document (nothing is fetched)");
+            throw invalid("the entity '" + name + "' is outside the document (nothing is fetched)");
         }
 
         @Override
         public void attributeDecl(
                 String element, String attribute, String type, @Nullable String mode, @Nullable String value) {
-            throw complaint("attributes declared in the DOCTYPE are not allowed");
+            throw invalid("attributes declared in the DOCTYPE are not allowed");
         }
 
         @Override
         public void skippedEntity(String name) {
-            throw complaint("the entity '" + name + "' is not declared in the document");
+            throw invalid("the entity '" + name + "' is not declared in the document");
         }
 
         @Override
         public InputSource resolveEntity(
                 @Nullable String name, @Nullable String publicId, @Nullable String baseUri, @Nullable String systemId) {
-            throw complaint("'" + systemId + "' is outside the document (nothing is fetched)");
+            throw invalid("'" + systemId + "' is outside the document (nothing is fetched)");
         }
 
         @Override
@@ -184,7 +184,7 @@ final class XmlPrecheck {
                 encoding = located.getEncoding();
             }
             if (++nesting > nestingMax) {
-                throw complaint("nested deeper than " + nestingMax + " levels");
+                throw invalid("nested deeper than " + nestingMax + " levels");
             }
             for (int i = 0; i < attributes.getLength(); i++) {
                 switch (attributes.getQName(i)) {
@@ -204,14 +204,14 @@ final class XmlPrecheck {
         private void checkIri(String iri) {
             String head = iri.substring(0, Math.min(iri.length(), 12)).toLowerCase(Locale.ROOT);
             if (head.startsWith("_:")) {
-                throw complaint("'" + iri + "' is not an IRI (a blank node is named with rdf:nodeID)");
+                throw invalid("'" + iri + "' is not an IRI (a blank node is named with rdf:nodeID)");
             }
             if (head.startsWith("javascript:") || head.startsWith("vbscript:") || head.startsWith("data:")) {
-                throw complaint("'" + iri + "' has a scheme that a browser would execute");
+                throw invalid("'" + iri + "' has a scheme that a browser would execute");
             }
         }
 
-        private BadDocument complaint(String what) {
+        private BadDocument invalid(String what) {
             return BadDocument.at(line(), column(), what);
         }
     }

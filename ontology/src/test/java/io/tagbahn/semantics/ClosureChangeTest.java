@@ -57,7 +57,7 @@ class ClosureChangeTest {
                         found.add(concept.ntriples());
                     }
                 }
-                Set<String> answers = new TreeSet<>(closure.answersFor(term));
+                Set<String> answers = new TreeSet<>(closure.matchedBy(term));
                 answers.retainAll(terms.stream().map(Iri::ntriples).toList());
                 assertThat(answers).as("seed %d, %s", seed, term).isEqualTo(found);
             }

@@ -70,8 +70,8 @@ public final class OpenConnections<C> {
     }
 
     /** Returns the handler for the listening socket. */
-    public ChannelHandler gate() {
-        return new AcceptGate();
+    public ChannelHandler acceptHandler() {
+        return new AcceptHandler();
     }
 
     /** Tracks a connection until it closes. */
@@ -88,7 +88,7 @@ public final class OpenConnections<C> {
     }
 
     /** Checks the timeouts of all connections at the given interval. */
-    public ScheduledFuture<?> lookEvery(long nanos, Channel acceptor) {
+    public ScheduledFuture<?> checkTimeoutsEvery(long nanos, Channel acceptor) {
         return acceptor.eventLoop().scheduleWithFixedDelay(this::checkTimes, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
@@ -143,7 +143,7 @@ public final class OpenConnections<C> {
     }
 
     /** Closes connections above the limit before anything is set up for them. */
-    private final class AcceptGate extends ChannelInboundHandlerAdapter {
+    private final class AcceptHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             Channel channel = (Channel) message;

@@ -90,7 +90,7 @@ public final class Pem {
             encoded = Base64.getMimeDecoder().decode(text.substring(from + BEGIN.length(), to));
             PrivateKey key =
                     KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            if (!belong(key, certified)) {
+            if (!isPair(key, certified)) {
                 throw new BadPem(file, "is not the key of the certificate in " + certificate.getFileName());
             }
             return key;
@@ -103,7 +103,7 @@ public final class Pem {
     }
 
     /** Returns whether the keys are a pair, which they may not be while the files are being replaced. */
-    private static boolean belong(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+    private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         String algorithm = switch (certified.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";

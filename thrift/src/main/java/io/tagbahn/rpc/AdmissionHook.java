@@ -14,18 +14,18 @@ import org.apache.thrift.TSerializable;
 public interface AdmissionHook {
 
     /** Creates the admission state of one event loop. Called once per loop, on its thread. */
-    Door door(LoopTimes times);
+    PerLoop forLoop(LoopTimes times);
 
     /** Returns a hook that admits every call. */
     static AdmissionHook open() {
-        return times -> Door.OPEN;
+        return times -> PerLoop.OPEN;
     }
 
     /** Admission control for one event loop. Confined to that loop's thread. */
-    interface Door {
+    interface PerLoop {
 
         /** Admits every call. */
-        Door OPEN = (method, waitedNanos, nowNanos) -> Optional.empty();
+        PerLoop OPEN = (method, waitedNanos, nowNanos) -> Optional.empty();
 
         /**
          * Returns the response for a call that is shed, or empty to admit the call.
@@ -34,14 +34,14 @@ public interface AdmissionHook {
          * @param waitedNanos upper bound on how long the call has waited to be read and started
          * @param nowNanos the time on the event loops' ticker
          */
-        Optional<? extends TSerializable> refusal(String method, long waitedNanos, long nowNanos);
+        Optional<? extends TSerializable> reject(String method, long waitedNanos, long nowNanos);
 
         /**
          * Reports that an admitted call did not complete immediately and now waits for something other than this loop.
          */
-        default void waits(String method) {}
+        default void onWait(String method) {}
 
         /** Reports that such a call has completed, and how long it took. */
-        default void answered(String method, long tookNanos) {}
+        default void onComplete(String method, long tookNanos) {}
     }
 }

@@ -276,7 +276,7 @@ final class ClientConnection {
                     call,
                     new OutcomeUnknown(
                             "timed out waiting for the " + call.method + " response from " + client.address()));
-            giveUpWhereSilent(call);
+            closeIfSilent(call);
         } else {
             waiting.remove(call);
             fail(
@@ -289,7 +289,7 @@ final class ClientConnection {
      * Closes the connection if calls time out and nothing has been received for the connect timeout. The peer or a
      * middlebox may have dropped its state, and TCP would keep retransmitting for about 15 minutes.
      */
-    private void giveUpWhereSilent(PendingCall<?> expired) {
+    private void closeIfSilent(PendingCall<?> expired) {
         Channel open = channel;
         if (open == null || expired.readsBefore != reads) {
             return;
@@ -450,13 +450,13 @@ final class ClientConnection {
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private final Channel opened;
-        private final MessageFramer cutter;
+        private final MessageFramer framer;
         private boolean counted;
         private String broken = "";
 
         Inbound(Channel opened) {
             this.opened = opened;
-            cutter = new MessageFramer(opened.alloc(), limits, form);
+            framer = new MessageFramer(opened.alloc(), limits, form);
         }
 
         @Override
@@ -486,7 +486,7 @@ final class ClientConnection {
                 }
                 connectFailed(
                         failure instanceof SSLException tls
-                                ? new SSLException(Handshakes.told(tls), tls)
+                                ? new SSLException(Handshakes.describe(tls), tls)
                                 : new SSLException(
                                         "connection closed during the TLS handshake; is the port plaintext?", failure));
                 opened.close();
@@ -519,11 +519,11 @@ final class ClientConnection {
             reading = true;
             reads++;
             silent = false;
-            cutter.add(bytes);
+            framer.add(bytes);
             try {
-                while (channel == opened && cutter.next()) {
-                    receive(cutter.message());
-                    cutter.consumed();
+                while (channel == opened && framer.next()) {
+                    receive(framer.message());
+                    framer.consumed();
                 }
             } catch (BrokenStream e) {
                 log.warn("closing connection to {}: {}", client.address(), e.getMessage());
@@ -534,7 +534,7 @@ final class ClientConnection {
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             reading = false;
-            cutter.trim();
+            framer.trim();
             drain();
         }
 
@@ -547,7 +547,7 @@ final class ClientConnection {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            cutter.release();
+            framer.release();
             if (counted) {
                 client.connectionsOpen.decrementAndGet();
             }
@@ -562,7 +562,7 @@ final class ClientConnection {
             if (failure != null) {
                 // Also covers the peer rejecting our certificate, which it can do only after our handshake has
                 // finished.
-                broken = ": " + Handshakes.told(failure);
+                broken = ": " + Handshakes.describe(failure);
             } else if (!(cause instanceof java.io.IOException)) {
                 log.warn("connection to {} failed", client.address(), cause);
             }

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timeouts of one connection, kept as timestamps that a periodic task checks, so a read never sets a timer.
  *
- * <p>A partly received message makes progress only if at least {@link #HEADWAY_BYTES_MIN} bytes arrive per timeout
+ * <p>A partly received message makes progress only if at least {@link #PROGRESS_BYTES_MIN} bytes arrive per timeout
  * period. Trickling single bytes does not keep a connection open.
  */
 final class ConnectionTimeouts {
 
-    static final int HEADWAY_BYTES_MIN = 1 << 14;
+    static final int PROGRESS_BYTES_MIN = 1 << 14;
 
     private final long firstFrameTimeoutNanos;
     private final long stalledFrameTimeoutNanos;
@@ -127,7 +127,7 @@ final class ConnectionTimeouts {
         if (nowNanos - windowNanos < timeoutNanos) {
             return null;
         }
-        if (windowBytes >= HEADWAY_BYTES_MIN) {
+        if (windowBytes >= PROGRESS_BYTES_MIN) {
             windowNanos = nowNanos;
             windowBytes = 0;
             return null;

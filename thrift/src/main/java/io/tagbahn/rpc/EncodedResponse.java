@@ -14,39 +14,39 @@ import org.apache.thrift.protocol.TProtocol;
 /** A response that is encoded once and sent for many calls. Immutable. */
 public final class EncodedResponse implements TSerializable {
 
-    private final TSerializable answer;
+    private final TSerializable result;
     private final byte[] binary;
     private final byte[] compact;
 
     /**
      * Encodes a response.
      *
-     * @param answer a method's result struct, which must not be modified afterwards
+     * @param result a method's result struct, which must not be modified afterwards
      * @throws IllegalArgumentException if it cannot be encoded, for example because a required field is missing
      */
-    public EncodedResponse(TSerializable answer) {
-        this.answer = answer;
-        binary = encoded(answer, false);
-        compact = encoded(answer, true);
+    public EncodedResponse(TSerializable result) {
+        this.result = result;
+        binary = encoded(result, false);
+        compact = encoded(result, true);
     }
 
-    private static byte[] encoded(TSerializable answer, boolean compactForm) {
+    private static byte[] encoded(TSerializable result, boolean compactForm) {
         ByteBuf buffer = Unpooled.buffer();
         BufferProtocol protocol =
                 BufferProtocol.of(compactForm, RpcLimits.defaults().message());
         protocol.writeTo(buffer);
         try {
-            answer.write(protocol);
+            result.write(protocol);
         } catch (TException e) {
-            throw new IllegalArgumentException("cannot encode " + answer, e);
+            throw new IllegalArgumentException("cannot encode " + result, e);
         }
         protocol.writeMessageEnd();
         return ByteBufUtil.getBytes(buffer);
     }
 
     /** Returns the result struct that was encoded. */
-    public TSerializable answer() {
-        return answer;
+    public TSerializable result() {
+        return result;
     }
 
     @Override
@@ -56,7 +56,7 @@ public final class EncodedResponse implements TSerializable {
         } else if (protocol instanceof CompactProtocol wire) {
             wire.out.writeBytes(compact);
         } else {
-            answer.write(protocol);
+            result.write(protocol);
         }
     }
 

@@ -41,7 +41,7 @@ final class Handshakes {
     }
 
     /** Describes a failure for the log, without the sender's bytes, which Netty includes without limit. */
-    static String told(SSLException failure) {
+    static String describe(SSLException failure) {
         return failure instanceof NotSslRecordException
                 ? "received plaintext on a connection that requires TLS"
                 : String.valueOf(failure.getMessage());

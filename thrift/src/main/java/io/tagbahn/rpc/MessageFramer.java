@@ -142,8 +142,8 @@ final class MessageFramer {
     }
 
     /** Returns whether the header of an invalid message is complete, so that an error response can be sent. */
-    boolean brokeBehindHead() {
-        return scanner != null && scanner.headComplete();
+    boolean hasHeader() {
+        return scanner != null && scanner.headerComplete();
     }
 
     /** Returns the unconsumed bytes, or null if there are none. */

@@ -110,7 +110,7 @@ public final class MessageScanner {
     }
 
     /** Returns whether the message header, with name and sequence id, has been scanned. */
-    boolean headComplete() {
+    boolean headerComplete() {
         return stage == Stage.BODY || stage == Stage.END;
     }
 

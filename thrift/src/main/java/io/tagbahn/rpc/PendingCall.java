@@ -38,10 +38,10 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
     /** Links in {@link WaitingCalls}. */
     @Nullable
-    PendingCall<?> waitsAfter;
+    PendingCall<?> previousWaiting;
 
     @Nullable
-    PendingCall<?> waitsBefore;
+    PendingCall<?> nextWaiting;
 
     PendingCall(
             String method,

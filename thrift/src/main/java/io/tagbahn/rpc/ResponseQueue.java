@@ -26,7 +26,7 @@ final class ResponseQueue {
     /** The first call in flight for each sequence id. */
     private final Map<Integer, CallInFlight> inFlight = new HashMap<>();
     /** Completed calls that are not yet encoded. They are sent in this order, before any others. */
-    private final Queue<CallInFlight> held = new ArrayDeque<>();
+    private final Queue<CallInFlight> deferred = new ArrayDeque<>();
 
     /** @param form supplies the connection's wire form, which is known by the time of the first response */
     ResponseQueue(Channel channel, ResponseBatch batch, Supplier<WireForm> form) {
@@ -37,12 +37,12 @@ final class ResponseQueue {
 
     /** Returns whether all responses have been flushed. */
     boolean isEmpty() {
-        return held.isEmpty() && batch.isEmpty();
+        return deferred.isEmpty() && batch.isEmpty();
     }
 
     /** Returns the number of responses that wait for the channel to become writable. */
-    int held() {
-        return held.size();
+    int deferred() {
+        return deferred.size();
     }
 
     /** Reserves the position of a call that did not complete immediately. */
@@ -96,24 +96,24 @@ final class ResponseQueue {
 
     private void write(CallInFlight call) {
         call.next = null;
-        if (held.isEmpty() && channel.isWritable()) {
+        if (deferred.isEmpty() && channel.isWritable()) {
             batch.add(call, Objects.requireNonNull(call.reply), form.get());
         } else {
-            held.add(call);
+            deferred.add(call);
         }
     }
 
     /** Writes deferred responses while the channel is writable. */
     void resume() {
-        while (!held.isEmpty() && channel.isWritable()) {
-            CallInFlight call = held.remove();
+        while (!deferred.isEmpty() && channel.isWritable()) {
+            CallInFlight call = deferred.remove();
             batch.add(call, Objects.requireNonNull(call.reply), form.get());
         }
     }
 
     void clear() {
         inFlight.clear();
-        held.clear();
+        deferred.clear();
         batch.release();
     }
 }

@@ -48,7 +48,7 @@ public final class RpcServer implements AutoCloseable {
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(connections.gate())
+                .handler(connections.acceptHandler())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 // One read per loop iteration, so that a busy sender cannot starve the loop's other connections.
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
@@ -74,7 +74,7 @@ public final class RpcServer implements AutoCloseable {
                         limits.firstFrameTimeout().toNanos(),
                         limits.stalledFrameTimeout().toNanos()));
         long sweepNanos = Math.max(SWEEP_NANOS_MIN, Math.min(SWEEP_NANOS_MAX, shortestNanos / 4));
-        sweep = connections.lookEvery(sweepNanos, acceptor);
+        sweep = connections.checkTimeoutsEvery(sweepNanos, acceptor);
     }
 
     /**
@@ -93,8 +93,8 @@ public final class RpcServer implements AutoCloseable {
      * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(
-            EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, AdmissionHook gate) {
-        return start(loops, bind, service, limits, gate, Optional.empty());
+            EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, AdmissionHook hook) {
+        return start(loops, bind, service, limits, hook, Optional.empty());
     }
 
     /**
@@ -108,9 +108,9 @@ public final class RpcServer implements AutoCloseable {
             InetSocketAddress bind,
             RpcService service,
             RpcLimits limits,
-            AdmissionHook gate,
+            AdmissionHook hook,
             Optional<? extends TlsProvider> tls) {
-        return new RpcServer(loops, bind, new ServerShared(service, limits, tls.map(each -> each), gate, loops));
+        return new RpcServer(loops, bind, new ServerShared(service, limits, tls.map(each -> each), hook, loops));
     }
 
     /**

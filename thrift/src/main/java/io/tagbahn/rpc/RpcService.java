@@ -48,17 +48,17 @@ public final class RpcService {
     /**
      * Returns a copy that starts each call through an interceptor.
      *
-     * @param beginners creates an interceptor for each method name
+     * @param interceptors creates an interceptor for each method name
      */
-    public RpcService begunBy(Function<String, CallBeginner> beginners) {
-        Map<String, Method<?, ?>> begun = new HashMap<>();
-        methods.forEach((name, method) -> begun.put(name, method.begunBy(beginners.apply(name))));
-        return new RpcService(Map.copyOf(begun));
+    public RpcService intercepted(Function<String, CallInterceptor> interceptors) {
+        Map<String, Method<?, ?>> intercepted = new HashMap<>();
+        methods.forEach((name, method) -> intercepted.put(name, method.intercepted(interceptors.apply(name))));
+        return new RpcService(Map.copyOf(intercepted));
     }
 
     /** Wraps the start of a call. */
     @FunctionalInterface
-    public interface CallBeginner {
+    public interface CallInterceptor {
         /**
          * Starts the call on the current thread.
          *
@@ -105,31 +105,31 @@ public final class RpcService {
     record Method<A extends TBase<?, ?>, R extends TBase<?, ?>>(
             String name, Supplier<A> newArguments, Handler<A, R> handler) {
 
-        Method<A, R> begunBy(CallBeginner beginner) {
+        Method<A, R> intercepted(CallInterceptor interceptor) {
             return new Method<>(
                     name,
                     newArguments,
-                    (arguments, call) -> beginner.begin(arguments, () -> handler.handle(arguments, call)));
+                    (arguments, call) -> interceptor.begin(arguments, () -> handler.handle(arguments, call)));
         }
 
         Method<A, R> observed(CallListener listener) {
             return new Method<>(name, newArguments, (arguments, call) -> {
-                CompletionStage<R> answer;
+                CompletionStage<R> response;
                 try {
-                    answer = handler.handle(arguments, call);
+                    response = handler.handle(arguments, call);
                 } catch (RuntimeException e) {
                     listener.ended(null, call);
                     throw e;
                 }
                 // Fast path: most calls complete immediately and need no callback.
-                if (answer instanceof CompletableFuture<R> future
+                if (response instanceof CompletableFuture<R> future
                         && future.isDone()
                         && !future.isCompletedExceptionally()) {
                     listener.ended(future.join(), call);
                 } else {
-                    answer.whenComplete((result, error) -> listener.ended(result, call));
+                    response.whenComplete((result, error) -> listener.ended(result, call));
                 }
-                return answer;
+                return response;
             });
         }
     }

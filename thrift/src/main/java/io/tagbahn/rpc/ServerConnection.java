@@ -50,11 +50,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private final ServerShared shared;
     private final Channel channel;
-    private final MessageFramer cutter;
-    private final ConnectionTimeouts clock;
+    private final MessageFramer framer;
+    private final ConnectionTimeouts timeouts;
     private final Backlog backlog;
     private final ResponseBatch batch;
-    private final ResponseQueue answers;
+    private final ResponseQueue responses;
     private final Queue<CallInFlight> completed = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean completedScheduled = new AtomicBoolean();
 
@@ -62,7 +62,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private boolean reading;
     private boolean serving;
     /** True if the previous call of this batch was shed. */
-    private boolean refusing;
+    private boolean shedding;
 
     private long begunNanos;
     private boolean flushScheduled;
@@ -81,10 +81,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         this.shared = shared;
         this.backlog = backlog;
         this.channel = channel;
-        cutter = new MessageFramer(channel.alloc(), shared.messageLimits);
+        framer = new MessageFramer(channel.alloc(), shared.messageLimits);
         batch = new ResponseBatch(shared, channel);
-        answers = new ResponseQueue(channel, batch, this::form);
-        clock = new ConnectionTimeouts(shared.limits, shared.nanoTicker.getAsLong());
+        responses = new ResponseQueue(channel, batch, this::form);
+        timeouts = new ConnectionTimeouts(shared.limits, shared.nanoTicker.getAsLong());
         admitted = shared.tls.isEmpty();
     }
 
@@ -109,7 +109,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void tlsFailed(SSLException failure) {
-        close(Handshakes.reason(failure), Handshakes.told(failure));
+        close(Handshakes.reason(failure), Handshakes.describe(failure));
     }
 
     // ------------------------------------------------------------ requests
@@ -123,15 +123,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         reading = true;
         shared.counters.bytesIn.add(bytes.readableBytes());
-        clock.received(bytes.readableBytes(), shared.nanoTicker.getAsLong());
-        cutter.add(bytes);
+        timeouts.received(bytes.readableBytes(), shared.nanoTicker.getAsLong());
+        framer.add(bytes);
         serve();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
-        cutter.trim();
+        framer.trim();
         accountMemory();
         flush();
     }
@@ -142,22 +142,22 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         serving = true;
-        refusing = false;
+        shedding = false;
         try {
-            while (mayBegin() && cutter.next()) {
+            while (mayBegin() && framer.next()) {
                 if (!shared.permits.take()) {
-                    cutter.putBack();
+                    framer.putBack();
                     awaitPermit();
                     break;
                 }
                 callsInFlight++;
-                begin(cutter.message());
-                cutter.consumed();
-                clock.messageTaken();
+                begin(framer.message());
+                framer.consumed();
+                timeouts.messageTaken();
                 batch.flushFull();
             }
         } catch (BrokenStream broken) {
-            refuse(broken);
+            rejectStream(broken);
         } finally {
             serving = false;
         }
@@ -171,14 +171,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 && !draining
                 && !awaitingPermit
                 && callsInFlight < shared.limits.callsInFlightPerConnectionMax()
-                && answers.held() == 0
+                && responses.deferred() == 0
                 && channel.isWritable();
     }
 
     private void updateReading() {
         boolean read = mayBegin();
         if (channel.config().isAutoRead() != read) {
-            clock.readingChanged(read, shared.nanoTicker.getAsLong());
+            timeouts.readingChanged(read, shared.nanoTicker.getAsLong());
             backlog.readingChanged(read);
             channel.config().setAutoRead(read);
         }
@@ -195,7 +195,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void accountMemory() {
-        long held = cutter.partialBytes() > UNCOUNTED_BYTES ? cutter.heldBytes() : 0;
+        long held = framer.partialBytes() > UNCOUNTED_BYTES ? framer.heldBytes() : 0;
         long change = held - heldBytes;
         if (change == 0) {
             return;
@@ -211,14 +211,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void begin(ByteBuf message) throws BrokenStream {
         BufferProtocol protocol = shared.protocol(form().compact());
         protocol.readFrom(message);
-        CallInFlight call = readHead(protocol);
+        CallInFlight call = readHeader(protocol);
         // Reading the clock is a tenth of the cost of shedding a call, and shedding a whole buffer takes under a
         // millisecond.
-        begunNanos = refusing ? begunNanos : shared.nanoTicker.getAsLong();
+        begunNanos = shedding ? begunNanos : shared.nanoTicker.getAsLong();
         call.begunNanos = begunNanos;
         shared.counters.calls.increment();
-        refusing = isRefused(call);
-        if (refusing) {
+        shedding = isShed(call);
+        if (shedding) {
             protocol.done();
             return;
         }
@@ -233,15 +233,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private boolean isRefused(CallInFlight call) {
+    private boolean isShed(CallInFlight call) {
         long nowNanos = call.begunNanos;
-        Optional<? extends TSerializable> refusal =
-                shared.door(channel.eventLoop()).refusal(call.method, nowNanos - backlog.sinceNanos(), nowNanos);
-        refusal.ifPresent(answer -> finish(call, answer));
-        return refusal.isPresent();
+        Optional<? extends TSerializable> rejection =
+                shared.admission(channel.eventLoop()).reject(call.method, nowNanos - backlog.sinceNanos(), nowNanos);
+        rejection.ifPresent(response -> finish(call, response));
+        return rejection.isPresent();
     }
 
-    private CallInFlight readHead(BufferProtocol protocol) throws BrokenStream {
+    private CallInFlight readHeader(BufferProtocol protocol) throws BrokenStream {
         try {
             TMessage head = protocol.readMessageBegin();
             if (head.type == TMessageType.CALL || head.type == TMessageType.ONEWAY) {
@@ -281,7 +281,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         CompletionStage<R> stage;
         try {
-            stage = method.handler().handle(arguments, new RpcCall(peer(), clock.lastReadNanos(), peerName));
+            stage = method.handler().handle(arguments, new RpcCall(peer(), timeouts.lastReadNanos(), peerName));
         } catch (RuntimeException | Error e) {
             fail(call, e);
             return;
@@ -290,8 +290,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             finish(call, future.join());
             return;
         }
-        answers.enqueue(call);
-        shared.door(channel.eventLoop()).waits(call.method);
+        responses.enqueue(call);
+        shared.admission(channel.eventLoop()).onWait(call.method);
         call.waits = true;
         stage.whenComplete((result, failure) -> complete(call, result, failure));
     }
@@ -318,16 +318,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (channel.eventLoop().inEventLoop() && !serving) {
             callEnded(call);
             advance(call);
-            afterAnswers();
+            afterResponses();
             return;
         }
         completed.add(call);
         if (completedScheduled.compareAndSet(false, true)) {
-            execute(this::answerCompleted);
+            execute(this::respondToCompleted);
         }
     }
 
-    private void answerCompleted() {
+    private void respondToCompleted() {
         completedScheduled.set(false);
         CallInFlight call = completed.poll();
         while (call != null) {
@@ -335,10 +335,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             advance(call);
             call = completed.poll();
         }
-        afterAnswers();
+        afterResponses();
     }
 
-    private void afterAnswers() {
+    private void afterResponses() {
         if (closed) {
             return;
         }
@@ -361,7 +361,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void finish(CallInFlight call, TSerializable reply) {
         callEnded(call);
         if (!closed) {
-            answers.finish(call, reply);
+            responses.finish(call, reply);
         }
     }
 
@@ -369,15 +369,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         callsInFlight--;
         shared.permits.release();
         long nowNanos = call.waits ? shared.nanoTicker.getAsLong() : call.begunNanos;
-        clock.callEnded(nowNanos);
+        timeouts.callEnded(nowNanos);
         if (call.waits) {
-            shared.door(channel.eventLoop()).answered(call.method, nowNanos - call.begunNanos);
+            shared.admission(channel.eventLoop()).onComplete(call.method, nowNanos - call.begunNanos);
         }
     }
 
     private void advance(CallInFlight call) {
         if (!closed) {
-            answers.advance(call);
+            responses.advance(call);
         }
     }
 
@@ -401,12 +401,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        clock.writabilityChanged(channel.isWritable(), shared.nanoTicker.getAsLong());
+        timeouts.writabilityChanged(channel.isWritable(), shared.nanoTicker.getAsLong());
         if (closed) {
             return;
         }
         if (channel.isWritable()) {
-            answers.resume();
+            responses.resume();
             serve();
             flushLater();
             closeIfDrained();
@@ -418,9 +418,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     // ------------------------------------------------------------ closing
 
     /** Closes a connection with an invalid stream, first sending an error response if the call's header is readable. */
-    private void refuse(BrokenStream broken) {
-        ByteBuf rest = cutter.rest();
-        if (broken.reason() == CloseReason.PROTOCOL_ERROR && cutter.brokeBehindHead() && rest != null) {
+    private void rejectStream(BrokenStream broken) {
+        ByteBuf rest = framer.rest();
+        if (broken.reason() == CloseReason.PROTOCOL_ERROR && framer.hasHeader() && rest != null) {
             BufferProtocol protocol = shared.protocol(form().compact());
             protocol.readFrom(rest);
             try {
@@ -468,7 +468,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void closeIfDrained() {
-        if (draining && callsInFlight == 0 && answers.isEmpty()) {
+        if (draining && callsInFlight == 0 && responses.isEmpty()) {
             close(CloseReason.SERVER_CLOSED, "server closed");
         }
     }
@@ -476,16 +476,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     /** Closes the connection if one of its timeouts has expired. */
     void checkTime(long nowNanos) {
         if (closed || closeReason != null) {
-            if (!closed && clock.closingSince(nowNanos)) {
+            if (!closed && timeouts.closingSince(nowNanos)) {
                 channel.close();
             }
             return;
         }
-        CloseReason due = clock.due(
+        CloseReason due = timeouts.due(
                 nowNanos,
-                callsInFlight + answers.held(),
-                cutter.form().isPresent(),
-                cutter.partialBytes(),
+                callsInFlight + responses.deferred(),
+                framer.form().isPresent(),
+                framer.partialBytes(),
                 channel.isWritable(),
                 channel.bytesBeforeWritable());
         if (due != null) {
@@ -502,8 +502,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         shared.counters.closed(closeReason == null ? CloseReason.PEER : closeReason);
         shared.counters.inboundBytes.addAndGet(-heldBytes);
         heldBytes = 0;
-        cutter.release();
-        answers.clear();
+        framer.release();
+        responses.clear();
     }
 
     @Override
@@ -524,7 +524,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private WireForm form() {
-        return cutter.form().orElseThrow();
+        return framer.form().orElseThrow();
     }
 
     private SocketAddress peer() {

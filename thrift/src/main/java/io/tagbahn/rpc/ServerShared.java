@@ -26,7 +26,7 @@ final class ServerShared {
     final RpcService service;
     final RpcLimits limits;
     final MessageLimits messageLimits;
-    final AdmissionHook gate;
+    final AdmissionHook hook;
     final EventLoops loops;
     final LongSupplier nanoTicker;
 
@@ -52,17 +52,17 @@ final class ServerShared {
     };
 
     /** One per event loop; accessed only on that loop's thread. */
-    private final FastThreadLocal<AdmissionHook.@Nullable Door> doors = new FastThreadLocal<>();
+    private final FastThreadLocal<AdmissionHook.@Nullable PerLoop> admissions = new FastThreadLocal<>();
 
     private final Map<CloseReason, RateLimitedLog> closeLogs = new EnumMap<>(CloseReason.class);
     private final RateLimitedLog failureLog;
 
     ServerShared(
-            RpcService service, RpcLimits limits, Optional<TlsProvider> tls, AdmissionHook gate, EventLoops loops) {
+            RpcService service, RpcLimits limits, Optional<TlsProvider> tls, AdmissionHook hook, EventLoops loops) {
         this.service = service;
         this.limits = limits;
         this.tls = tls;
-        this.gate = gate;
+        this.hook = hook;
         this.loops = loops;
         this.nanoTicker = loops.nanoTicker();
         messageLimits = limits.message();
@@ -78,19 +78,19 @@ final class ServerShared {
     }
 
     /** Returns the admission state of the given loop. Must be called on that loop. */
-    AdmissionHook.Door door(EventLoop loop) {
-        AdmissionHook.Door door = doors.get();
-        if (door == null) {
-            door = gate.door(loops.times(loop));
-            doors.set(door);
+    AdmissionHook.PerLoop admission(EventLoop loop) {
+        AdmissionHook.PerLoop admission = admissions.get();
+        if (admission == null) {
+            admission = hook.forLoop(loops.times(loop));
+            admissions.set(admission);
         }
-        return door;
+        return admission;
     }
 
     /** Logs a closed connection, at most once per second and reason. */
     void logClose(CloseReason reason, Object peer, String why) {
-        RateLimitedLog budget = closeLogs.get(reason);
-        long suppressed = budget == null ? -1 : budget.take();
+        RateLimitedLog closeLog = closeLogs.get(reason);
+        long suppressed = closeLog == null ? -1 : closeLog.take();
         if (suppressed >= 0) {
             log.info("closed {}: {}: {} ({} similar messages suppressed)", peer, reason, why, suppressed);
         }

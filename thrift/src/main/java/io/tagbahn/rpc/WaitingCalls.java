@@ -23,26 +23,26 @@ final class WaitingCalls {
         if (end == null) {
             first = call;
         } else {
-            end.waitsBefore = call;
-            call.waitsAfter = end;
+            end.nextWaiting = call;
+            call.previousWaiting = end;
         }
         last = call;
     }
 
     void remove(PendingCall<?> call) {
-        PendingCall<?> ahead = call.waitsAfter;
-        PendingCall<?> behind = call.waitsBefore;
-        if (ahead == null) {
-            first = behind;
+        PendingCall<?> previous = call.previousWaiting;
+        PendingCall<?> next = call.nextWaiting;
+        if (previous == null) {
+            first = next;
         } else {
-            ahead.waitsBefore = behind;
+            previous.nextWaiting = next;
         }
-        if (behind == null) {
-            last = ahead;
+        if (next == null) {
+            last = previous;
         } else {
-            behind.waitsAfter = ahead;
+            next.previousWaiting = previous;
         }
-        call.waitsAfter = null;
-        call.waitsBefore = null;
+        call.previousWaiting = null;
+        call.nextWaiting = null;
     }
 }

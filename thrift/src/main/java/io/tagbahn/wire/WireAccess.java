@@ -92,20 +92,20 @@ public final class WireAccess {
             return TokenLimits.NONE;
         }
         List<Iri> concepts = new ArrayList<>();
-        List<String> told = given(wire.getConcepts());
-        for (int i = 0; i < told.size(); i++) {
+        List<String> values = orEmpty(wire.getConcepts());
+        for (int i = 0; i < values.size(); i++) {
             try {
-                concepts.add(new Iri(told.get(i)));
+                concepts.add(new Iri(values.get(i)));
             } catch (InvalidArgument e) {
                 throw e.at("limits.concepts[" + i + "]");
             }
         }
         return new TokenLimits(
-                given(wire.getNames()), given(wire.getNamePrefixes()), given(wire.getTagPrefixes()), concepts);
+                orEmpty(wire.getNames()), orEmpty(wire.getNamePrefixes()), orEmpty(wire.getTagPrefixes()), concepts);
     }
 
-    private static List<String> given(@Nullable List<String> told) {
-        return told == null ? List.of() : told;
+    private static List<String> orEmpty(@Nullable List<String> values) {
+        return values == null ? List.of() : values;
     }
 
     private static Set<Scope> scopes(List<io.tagbahn.thrift.Scope> wire) {

@@ -98,7 +98,7 @@ public final class WireLease {
             wire.getWarnings().forEach(warning -> warnings.add(new TagWarning(warning.getTag(), warning.getMessage())));
         }
         return new LeaseGrant(
-                answeredId(wire.getInstanceId()),
+                responseId(wire.getInstanceId()),
                 wire.getGeneration(),
                 Duration.ofMillis(wire.getLeaseMillis()),
                 Duration.ofMillis(wire.getHeartbeatMillis()),
@@ -168,8 +168,8 @@ public final class WireLease {
     /** @throws RegistryFault if the response is invalid */
     public static HeartbeatResult fromWire(io.tagbahn.thrift.HeartbeatResult wire) {
         return new HeartbeatResult(
-                answeredLeases(wire.getUnknown()),
-                wire.isSetSuperseded() ? answeredLeases(wire.getSuperseded()) : List.of());
+                responseLeases(wire.getUnknown()),
+                wire.isSetSuperseded() ? responseLeases(wire.getSuperseded()) : List.of());
     }
 
     public static List<io.tagbahn.thrift.LeaseRef> toWire(List<LeaseRef> leases) {
@@ -178,13 +178,13 @@ public final class WireLease {
         return wire;
     }
 
-    private static List<LeaseRef> answeredLeases(List<io.tagbahn.thrift.LeaseRef> wire) {
+    private static List<LeaseRef> responseLeases(List<io.tagbahn.thrift.LeaseRef> wire) {
         return wire.stream()
-                .map(lease -> new LeaseRef(answeredId(lease.getInstanceId()), lease.getGeneration()))
+                .map(lease -> new LeaseRef(responseId(lease.getInstanceId()), lease.getGeneration()))
                 .toList();
     }
 
-    private static InstanceId answeredId(String text) {
+    private static InstanceId responseId(String text) {
         try {
             return new InstanceId(text);
         } catch (InvalidArgument e) {

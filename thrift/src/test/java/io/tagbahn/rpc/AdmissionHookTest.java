@@ -31,7 +31,7 @@ class AdmissionHookTest {
     private final List<Long> waits = Collections.synchronizedList(new ArrayList<>());
 
     /** Refuses what it is asked for by name, with an answer that lies ready. */
-    private final class Refusing implements AdmissionHook.Door {
+    private final class Refusing implements AdmissionHook.PerLoop {
 
         private final EncodedResponse refused = new EncodedResponse(TestService.owners("refused"));
         private final String method;
@@ -41,18 +41,18 @@ class AdmissionHookTest {
         }
 
         @Override
-        public Optional<? extends TSerializable> refusal(String of, long waitedNanos, long nowNanos) {
+        public Optional<? extends TSerializable> reject(String of, long waitedNanos, long nowNanos) {
             waits.add(waitedNanos);
             return of.equals(method) ? Optional.of(refused) : Optional.empty();
         }
 
         @Override
-        public void waits(String of) {
+        public void onWait(String of) {
             seen.add("waits " + of);
         }
 
         @Override
-        public void answered(String of, long tookNanos) {
+        public void onComplete(String of, long tookNanos) {
             seen.add("answered " + of + (tookNanos > 0 ? "" : " at once"));
         }
     }

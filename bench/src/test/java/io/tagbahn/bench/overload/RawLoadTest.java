@@ -40,7 +40,7 @@ class RawLoadTest {
                         .orElseThrow());
     }
 
-    private Offered run(AdmissionHook.Door door, OfferedLoad load) throws Exception {
+    private Offered run(AdmissionHook.PerLoop door, OfferedLoad load) throws Exception {
         RpcService service = RpcService.builder()
                 .method("tagDiscover", Discovery.tagDiscover_args::new, (arguments, call) -> {
                     if (arguments.getQuery().isSetContext()) {
@@ -76,7 +76,7 @@ class RawLoadTest {
 
     @Test
     void allThatIsDueIsSentAndAnswered() throws Exception {
-        Offered offered = run(AdmissionHook.Door.OPEN, open(Manners.OBEDIENT));
+        Offered offered = run(AdmissionHook.PerLoop.OPEN, open(Manners.OBEDIENT));
         assertThat(offered.calls).isBetween(195L, 202L);
         assertThat(offered.good).isEqualTo(offered.calls);
         assertThat(offered.sent).isEqualTo(offered.calls);
@@ -92,7 +92,7 @@ class RawLoadTest {
 
     @Test
     void aClosedLoopKeepsCallsInFlight() throws Exception {
-        Offered offered = run(AdmissionHook.Door.OPEN, OfferedLoad.closed(LENGTH, 4));
+        Offered offered = run(AdmissionHook.PerLoop.OPEN, OfferedLoad.closed(LENGTH, 4));
         assertThat(offered.good).isEqualTo(offered.calls).isGreaterThan(20);
     }
 
@@ -103,7 +103,7 @@ class RawLoadTest {
         assertThat(offered.good).isZero();
         assertThat(offered.sent).isEqualTo(4 * offered.calls);
         assertThat(offered.refused).isEqualTo(offered.sent);
-        run(AdmissionHook.Door.OPEN, open(Manners.NAIVE));
+        run(AdmissionHook.PerLoop.OPEN, open(Manners.NAIVE));
         assertThat(told.get()).isZero();
     }
 

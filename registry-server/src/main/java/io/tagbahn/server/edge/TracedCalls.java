@@ -19,15 +19,15 @@ public final class TracedCalls {
 
     /** Traces public methods. A sample of the calls without a trace parent start a new trace. */
     public static RpcService ofClients(RpcService methods, Tracing tracing) {
-        return methods.begunBy(name -> new Beginner(tracing, name, true));
+        return methods.intercepted(name -> new Beginner(tracing, name, true));
     }
 
     /** Traces calls between nodes. They continue traces but never start one. */
     public static RpcService ofNodes(RpcService methods, Tracing tracing) {
-        return methods.begunBy(name -> new Beginner(tracing, "peer " + name, false));
+        return methods.intercepted(name -> new Beginner(tracing, "peer " + name, false));
     }
 
-    private record Beginner(Tracing tracing, String name, boolean beginsTraces) implements RpcService.CallBeginner {
+    private record Beginner(Tracing tracing, String name, boolean beginsTraces) implements RpcService.CallInterceptor {
 
         @Override
         public <R extends TBase<?, ?>> CompletionStage<R> begin(

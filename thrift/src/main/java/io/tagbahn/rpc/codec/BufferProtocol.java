@@ -184,7 +184,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
         out.room(text.length());
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         // getBytes turns a lone surrogate into '?'. Decoding again is faster than checking each character.
-        if (holdsQuestionMark(bytes) && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+        if (containsQuestionMark(bytes) && !new String(bytes, StandardCharsets.UTF_8).equals(text)) {
             throw new TProtocolException(
                     TProtocolException.INVALID_DATA, "text with a lone surrogate cannot be encoded as UTF-8");
         }
@@ -195,7 +195,7 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
     /**
      * Searches eight bytes at a time: the XOR turns each '?' into a zero byte (Warren, Hacker's Delight, section 6-1).
      */
-    private static boolean holdsQuestionMark(byte[] bytes) {
+    private static boolean containsQuestionMark(byte[] bytes) {
         int at = 0;
         for (; at <= bytes.length - Long.BYTES; at += Long.BYTES) {
             long without = (long) EIGHT_BYTES.get(bytes, at) ^ QUESTION_MARKS;

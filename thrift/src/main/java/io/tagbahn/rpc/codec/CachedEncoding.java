@@ -28,9 +28,9 @@ public final class CachedEncoding {
             return;
         }
         boolean inCompact = wire instanceof CompactProtocol;
-        byte[] kept = inCompact ? compact : binary;
-        if (kept != null) {
-            wire.out.writeBytes(kept);
+        byte[] cached = inCompact ? compact : binary;
+        if (cached != null) {
+            wire.out.writeBytes(cached);
             return;
         }
         int begin = wire.out.position();

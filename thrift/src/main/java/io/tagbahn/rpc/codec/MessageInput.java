@@ -23,14 +23,14 @@ final class MessageInput {
     private int at;
     private int end;
     /** Bytes of the message after the window. */
-    private int behind;
+    private int bytesAfterWindow;
 
     /** Starts reading a message that ends where the buffer ends. The buffer is read ahead. */
     void open(ByteBuf message) {
         source = message;
         at = 0;
         end = 0;
-        behind = message.readableBytes();
+        bytesAfterWindow = message.readableBytes();
         slide();
     }
 
@@ -38,11 +38,11 @@ final class MessageInput {
     void close() {
         source = Unpooled.EMPTY_BUFFER;
         at = end;
-        behind = 0;
+        bytesAfterWindow = 0;
     }
 
     int bytesLeft() {
-        return end - at + behind;
+        return end - at + bytesAfterWindow;
     }
 
     /** Loads this many bytes into the window, or as many as fit. Throws if the message has fewer. */
@@ -62,12 +62,12 @@ final class MessageInput {
 
     private void slide() {
         int kept = end - at;
-        int more = Math.min(behind, WINDOW_BYTES - kept);
+        int more = Math.min(bytesAfterWindow, WINDOW_BYTES - kept);
         System.arraycopy(window, at, window, 0, kept);
         source.readBytes(window, kept, more);
         at = 0;
         end = kept + more;
-        behind -= more;
+        bytesAfterWindow -= more;
     }
 
     byte readByte() throws TProtocolException {
@@ -104,7 +104,7 @@ final class MessageInput {
         System.arraycopy(window, at, copy, 0, here);
         source.readBytes(copy, here, bytes - here);
         at += here;
-        behind -= bytes - here;
+        bytesAfterWindow -= bytes - here;
         return copy;
     }
 

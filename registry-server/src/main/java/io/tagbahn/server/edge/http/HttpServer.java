@@ -55,7 +55,7 @@ public final class HttpServer implements AutoCloseable {
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(connections.gate())
+                .handler(connections.acceptHandler())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 // One read per turn, so that a client that keeps sending cannot starve others on its loop.
                 .childOption(
@@ -81,7 +81,7 @@ public final class HttpServer implements AutoCloseable {
                         shared.limits.stalledTimeout().toNanos(),
                         shared.limits.idleTimeout().toNanos()));
         long sweepNanos = Math.max(SWEEP_NANOS_MIN, Math.min(SWEEP_NANOS_MAX, shortestNanos / 4));
-        sweep = connections.lookEvery(sweepNanos, acceptor);
+        sweep = connections.checkTimeoutsEvery(sweepNanos, acceptor);
         eventSweep = acceptor.eventLoop()
                 .scheduleWithFixedDelay(
                         shared.events::sweep, EVENT_SWEEP_NANOS, EVENT_SWEEP_NANOS, TimeUnit.NANOSECONDS);

@@ -22,8 +22,8 @@ public final class ThriftAdmission implements AdmissionHook {
     }
 
     @Override
-    public Door door(LoopTimes times) {
-        return front.at(times).<Door>map(LoopGate::new).orElse(Door.OPEN);
+    public PerLoop forLoop(LoopTimes times) {
+        return front.at(times).<PerLoop>map(LoopGate::new).orElse(PerLoop.OPEN);
     }
 
     /**
@@ -40,10 +40,10 @@ public final class ThriftAdmission implements AdmissionHook {
         return admitted(wire, call).withFrom(AdmissionController.shown(call.peer()));
     }
 
-    private record LoopGate(AdmissionController.LoopDoor loop) implements Door {
+    private record LoopGate(AdmissionController.LoopDoor loop) implements PerLoop {
 
         @Override
-        public Optional<EncodedResponse> refusal(String method, long waitedNanos, long nowNanos) {
+        public Optional<EncodedResponse> reject(String method, long waitedNanos, long nowNanos) {
             Optional<OverloadResponses> refusals = OverloadResponses.of(method);
             if (refusals.isEmpty()) {
                 return Optional.empty();
@@ -54,14 +54,14 @@ public final class ThriftAdmission implements AdmissionHook {
         }
 
         @Override
-        public void waits(String method) {
+        public void onWait(String method) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
                     .ifPresent(of -> loop.waits(of.criticality()));
         }
 
         @Override
-        public void answered(String method, long tookNanos) {
+        public void onComplete(String method, long tookNanos) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
                     .ifPresent(of -> loop.answered(of.criticality(), tookNanos));

@@ -40,7 +40,7 @@ final class FrontDoorTest {
     private boolean hasQuota = true;
     private final List<String> asked = new ArrayList<>();
     private final AdmissionController front = front(AdmissionMode.ENFORCE);
-    private final AdmissionHook.Door door = new ThriftAdmission(front).door(new LoopTimes(() -> nowNanos));
+    private final AdmissionHook.PerLoop door = new ThriftAdmission(front).forLoop(new LoopTimes(() -> nowNanos));
 
     private AdmissionController front(AdmissionMode mode) {
         return new AdmissionController(
@@ -52,16 +52,16 @@ final class FrontDoorTest {
     }
 
     /** Has far too many calls of a method come for a while, by a loop that never sleeps. */
-    private void overload(AdmissionHook.Door on, String method) {
+    private void overload(AdmissionHook.PerLoop on, String method) {
         for (int i = 0; i < 5_000; i++) {
             nowNanos += MILLI / 10;
-            boolean begun = on.refusal(method, 50 * MILLI, nowNanos).isEmpty();
+            boolean begun = on.reject(method, 50 * MILLI, nowNanos).isEmpty();
             nowNanos += begun ? MILLI : 0;
         }
     }
 
     private static Overloaded error(Optional<? extends TSerializable> refusal) {
-        TSerializable answer = ((EncodedResponse) refusal.orElseThrow()).answer();
+        TSerializable answer = ((EncodedResponse) refusal.orElseThrow()).result();
         if (answer instanceof Discovery.heartbeat_result result) {
             return (Overloaded) WireErrors.error(result).orElseThrow();
         }
@@ -78,13 +78,13 @@ final class FrontDoorTest {
 
     @Test
     void aCallThatHasWaitedTooLongIsRefusedInTheWordsOfItsMethod() {
-        assertThat(door.refusal("tagDiscover", 199 * MILLI, nowNanos)).isEmpty();
-        assertThat(error(door.refusal("tagDiscover", 201 * MILLI, nowNanos)).signal())
+        assertThat(door.reject("tagDiscover", 199 * MILLI, nowNanos)).isEmpty();
+        assertThat(error(door.reject("tagDiscover", 201 * MILLI, nowNanos)).signal())
                 .isEqualTo(Signal.RETRY_AFTER);
-        assertThat(door.refusal("watch", 99 * MILLI, nowNanos)).isEmpty();
-        assertThat(error(door.refusal("watch", 101 * MILLI, nowNanos))).isNotNull();
-        assertThat(door.refusal("heartbeat", 1_999 * MILLI, nowNanos)).isEmpty();
-        assertThat(error(door.refusal("heartbeat", 2_001 * MILLI, nowNanos))).isNotNull();
+        assertThat(door.reject("watch", 99 * MILLI, nowNanos)).isEmpty();
+        assertThat(error(door.reject("watch", 101 * MILLI, nowNanos))).isNotNull();
+        assertThat(door.reject("heartbeat", 1_999 * MILLI, nowNanos)).isEmpty();
+        assertThat(error(door.reject("heartbeat", 2_001 * MILLI, nowNanos))).isNotNull();
         assertThat(front.counts().counted(AdmissionDecision.LATE, Criticality.SHEDDABLE))
                 .isEqualTo(1);
         assertThat(front.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
@@ -98,11 +98,11 @@ final class FrontDoorTest {
     @Test
     void callersAreSentElsewhereWhereThereIsRoomAndToldToWaitOtherwise() {
         othersHaveRoom = true;
-        Overloaded elsewhere = error(door.refusal("tagDiscover", 300 * MILLI, nowNanos));
+        Overloaded elsewhere = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(elsewhere.signal()).isEqualTo(Signal.TRY_ELSEWHERE);
         assertThat(elsewhere.retryAfter()).isEmpty();
         othersHaveRoom = false;
-        Overloaded later = error(door.refusal("tagDiscover", 300 * MILLI, nowNanos));
+        Overloaded later = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(later.signal()).isEqualTo(Signal.RETRY_AFTER);
         assertThat(later.retryAfter()).contains(Duration.ofMillis(100));
     }
@@ -110,7 +110,7 @@ final class FrontDoorTest {
     @Test
     void theWaitGrowsWithWhatIsTooMuch() {
         overload(door, "tagDiscover");
-        Overloaded later = error(door.refusal("tagDiscover", 300 * MILLI, nowNanos));
+        Overloaded later = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(later.retryAfter().orElseThrow()).isBetween(Duration.ofMillis(500), Duration.ofSeconds(5));
     }
 
@@ -118,7 +118,7 @@ final class FrontDoorTest {
     @ValueSource(strings = {"status", "memberAddress"})
     void whatTellsHowANodeIsIsNeverRefused(String method) {
         overload(door, "tagDiscover");
-        assertThat(door.refusal(method, 100_000 * MILLI, nowNanos)).isEmpty();
+        assertThat(door.reject(method, 100_000 * MILLI, nowNanos)).isEmpty();
     }
 
     @Test
@@ -136,14 +136,14 @@ final class FrontDoorTest {
     @Test
     void whoeverObservesOnlyBeginsAllAndCountsWhatWouldBeRefused() {
         AdmissionController observing = front(AdmissionMode.OBSERVE);
-        AdmissionHook.Door looking = new ThriftAdmission(observing).door(new LoopTimes(() -> nowNanos));
-        assertThat(looking.refusal("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
+        AdmissionHook.PerLoop looking = new ThriftAdmission(observing).forLoop(new LoopTimes(() -> nowNanos));
+        assertThat(looking.reject("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
         assertThat(observing.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
                 .isEqualTo(1);
         AdmissionController off = front(AdmissionMode.OFF);
         assertThat(new ThriftAdmission(off)
-                        .door(new LoopTimes(() -> nowNanos))
-                        .refusal("tagDiscover", 300 * MILLI, nowNanos))
+                        .forLoop(new LoopTimes(() -> nowNanos))
+                        .reject("tagDiscover", 300 * MILLI, nowNanos))
                 .isEmpty();
         assertThat(off.counts().all().values()).allMatch(count -> count == 0);
     }
@@ -151,36 +151,36 @@ final class FrontDoorTest {
     @Test
     void moreCallsThanDoAnyGoodDoNotWaitForOtherNodes() {
         for (int i = 0; i < 100; i++) {
-            assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
-            door.waits("tagDiscover");
+            assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
+            door.onWait("tagDiscover");
         }
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isPresent();
-        assertThat(door.refusal("heartbeat", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isPresent();
+        assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
         assertThat(front.counts().counted(AdmissionDecision.CROWDED, Criticality.NORMAL))
                 .isEqualTo(1);
-        door.answered("tagDiscover", MILLI);
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+        door.onComplete("tagDiscover", MILLI);
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
     }
 
     @Test
     void callsThatWaitForChangesTakeNoRoomFromOthers() {
         for (int i = 0; i < 1_000; i++) {
-            door.waits("watch");
-            door.waits("catalog");
+            door.onWait("watch");
+            door.onWait("catalog");
         }
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
     }
 
     @Test
     void aCallThatSaysItIsSheddableGoesFirst() {
         CallContext sheddable = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.SHEDDABLE);
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(sheddable, call()).criticality())
                 .isEqualTo(Criticality.SHEDDABLE);
         overload(door, "watch");
         int refused = 0;
         for (int i = 0; i < 100; i++) {
-            assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+            assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
             try {
                 new ThriftAdmission(front).admitted(sheddable, call());
             } catch (Overloaded e) {
@@ -188,7 +188,7 @@ final class FrontDoorTest {
             }
         }
         assertThat(refused).isGreaterThan(50);
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(null, call()).criticality())
                 .isEqualTo(Criticality.NORMAL);
     }
@@ -196,7 +196,7 @@ final class FrontDoorTest {
     @Test
     void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() {
         CallContext named = new CallContext().setCaller("greedy");
-        assertThat(door.refusal("tagDiscover", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
         assertThat(new ThriftAdmission(front).admitted(null, call()).caller()).isEmpty();
         assertThat(asked).containsExactly("greedy", "0.0.0.0");
@@ -208,7 +208,7 @@ final class FrontDoorTest {
                 });
         assertThat(front.counts().counted(AdmissionDecision.OVER_QUOTA, Criticality.NORMAL))
                 .isEqualTo(1);
-        assertThat(door.refusal("heartbeat", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
     }
 
@@ -236,7 +236,7 @@ final class FrontDoorTest {
                 .setDeadlineMillis(1);
         ThriftAdmission gate = new ThriftAdmission(front);
         RpcCall call = call();
-        assertThat(door.refusal("watch", 0, nowNanos)).isEmpty();
+        assertThat(door.reject("watch", 0, nowNanos)).isEmpty();
         nowNanos += 2 * MILLI;
         assertThat(gate.admitted(claim, call).deadline()).contains(Duration.ZERO);
         hasQuota = false;
@@ -249,7 +249,7 @@ final class FrontDoorTest {
     @Test
     void itIsBusyForASecondAfterARefusal() {
         assertThat(front.isBusy()).isFalse();
-        assertThat(door.refusal("tagDiscover", 300 * MILLI, nowNanos)).isPresent();
+        assertThat(door.reject("tagDiscover", 300 * MILLI, nowNanos)).isPresent();
         assertThat(front.isBusy()).isTrue();
         nowNanos += 1_001 * MILLI;
         assertThat(front.isBusy()).isFalse();
