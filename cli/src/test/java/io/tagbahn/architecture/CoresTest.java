@@ -2,11 +2,29 @@
 package io.tagbahn.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.tagbahn.architecture.Packages.ACCESS;
+import static io.tagbahn.architecture.Packages.ADMISSION;
+import static io.tagbahn.architecture.Packages.CALLS;
+import static io.tagbahn.architecture.Packages.CLUSTER;
+import static io.tagbahn.architecture.Packages.EDGE;
+import static io.tagbahn.architecture.Packages.FEATURE_REPLICATION;
+import static io.tagbahn.architecture.Packages.HEALTH;
+import static io.tagbahn.architecture.Packages.INFERENCE;
+import static io.tagbahn.architecture.Packages.MODEL;
+import static io.tagbahn.architecture.Packages.PROBE;
+import static io.tagbahn.architecture.Packages.PROTOCOL;
+import static io.tagbahn.architecture.Packages.REPLICATION;
+import static io.tagbahn.architecture.Packages.RESILIENCE;
+import static io.tagbahn.architecture.Packages.RING;
+import static io.tagbahn.architecture.Packages.SEMANTICS;
+import static io.tagbahn.architecture.Packages.SERVICE;
+import static io.tagbahn.architecture.Packages.STORE;
+import static io.tagbahn.architecture.Packages.SWIM;
+import static io.tagbahn.architecture.Packages.WIRE;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -20,18 +38,9 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Cores do no I/O, start no threads, and are given time and chance. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Cores do no I/O and start no threads. Time and randomness are injected. */
+@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
 final class CoresTest {
-
-    private static final String STORE = "io.tagbahn.server.store..";
-    private static final String RING = "io.tagbahn.server.ring..";
-    private static final String SWIM = "io.tagbahn.server.swim..";
-    private static final String REPLICATION = "io.tagbahn.server.replication..";
-    private static final String RESILIENCE = "io.tagbahn.client.resilience..";
-    private static final String ADMISSION = "io.tagbahn.server.admission..";
-    private static final String ACCESS = "io.tagbahn.server.access..";
-    private static final String HEALTH = "io.tagbahn.server.health..";
 
     private static final Map<String, Set<String>> AMBIENT = Map.of(
             System.class.getName(), Set.of("nanoTime", "currentTimeMillis", "getenv", "getProperty"),
@@ -52,8 +61,8 @@ final class CoresTest {
             .dependOnClassesThat(new DescribedPredicate<>("do I/O") {
                 @Override
                 public boolean test(JavaClass used) {
-                    // Records and enums mention Serializable and ObjectInputStream by themselves.
-                    // An address is a value as long as nobody looks up its name.
+                    // Records and enums refer to Serializable implicitly.
+                    // An InetAddress is a plain value unless its name is resolved.
                     return (Set.of("java.net", "java.nio.channels", "java.nio.file")
                                             .contains(used.getPackageName())
                                     && !used.getSimpleName().equals("InetAddress"))
@@ -70,15 +79,16 @@ final class CoresTest {
             .dependOnClassesThat(new DescribedPredicate<>("run threads or wait for them") {
                 @Override
                 public boolean test(JavaClass used) {
-                    // Readers may look into a concurrent map while its one owner writes.
+                    // Concurrent maps are allowed: other threads read them while one owner writes.
                     return used.getName().equals("java.lang.Thread")
+                            || used.getPackageName().equals("io.tagbahn.concurrent")
                             || (used.getPackageName().startsWith("java.util.concurrent")
                                     && !used.getSimpleName().startsWith("Concurrent"));
                 }
             });
 
     @ArchTest
-    static final ArchRule coresAreGivenTimeAndChance = noClasses()
+    static final ArchRule coresAreGivenTimeAndRandomness = noClasses()
             .that()
             .resideInAnyPackage(
                     STORE,
@@ -89,35 +99,32 @@ final class CoresTest {
                     ADMISSION,
                     HEALTH,
                     ACCESS,
-                    "io.tagbahn.model..",
-                    "io.tagbahn.semantics..",
-                    "io.tagbahn.wire..")
+                    MODEL,
+                    SEMANTICS,
+                    WIRE,
+                    PROTOCOL)
             .should()
             .accessTargetWhere(ambient());
 
     @ArchTest
-    static final ArchRule shellsAreGivenTimeAndChance = noClasses()
+    static final ArchRule shellsAreGivenTimeAndRandomness = noClasses()
             .that()
-            .resideInAnyPackage(
-                    "io.tagbahn.server.cluster..",
-                    "io.tagbahn.server.probe..",
-                    "io.tagbahn.server.service..",
-                    "io.tagbahn.server.edge..")
+            .resideInAnyPackage(CLUSTER, INFERENCE, FEATURE_REPLICATION, PROBE, SERVICE, EDGE)
             .should()
             .accessTargetWhere(ambient());
 
-    // But for its composition root, and what reads where the process runs.
+    // Exceptions: Caller is the composition root, and Here reads the process's location from its environment.
     @ArchTest
-    static final ArchRule callsAreGivenTimeAndChance = noClasses()
+    static final ArchRule callsAreGivenTimeAndRandomness = noClasses()
             .that()
-            .resideInAPackage("io.tagbahn.client.calls..")
+            .resideInAPackage(CALLS)
             .and()
             .haveNameNotMatching("io\\.tagbahn\\.client\\.calls\\.(Caller|Here)")
             .should()
             .accessTargetWhere(ambient());
 
     private static DescribedPredicate<JavaAccess<?>> ambient() {
-        return new DescribedPredicate<>("time, chance or settings come from the JVM") {
+        return new DescribedPredicate<>("time, randomness or settings come from the JVM") {
             @Override
             public boolean test(JavaAccess<?> access) {
                 return AMBIENT.getOrDefault(access.getTargetOwner().getName(), Set.of())

@@ -2,54 +2,72 @@
 package io.tagbahn.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.tagbahn.architecture.Packages.ACCESS;
+import static io.tagbahn.architecture.Packages.ADMISSION;
+import static io.tagbahn.architecture.Packages.BENCH;
+import static io.tagbahn.architecture.Packages.CALLS;
+import static io.tagbahn.architecture.Packages.CLI;
+import static io.tagbahn.architecture.Packages.CLIENT;
+import static io.tagbahn.architecture.Packages.CLUSTER;
+import static io.tagbahn.architecture.Packages.CODEC;
+import static io.tagbahn.architecture.Packages.CONCURRENT;
+import static io.tagbahn.architecture.Packages.DNS_EDGE;
+import static io.tagbahn.architecture.Packages.EDGE;
+import static io.tagbahn.architecture.Packages.FEATURE_REPLICATION;
+import static io.tagbahn.architecture.Packages.GOSSIP;
+import static io.tagbahn.architecture.Packages.HEALTH;
+import static io.tagbahn.architecture.Packages.HTTP_EDGE;
+import static io.tagbahn.architecture.Packages.INFERENCE;
+import static io.tagbahn.architecture.Packages.LAB;
+import static io.tagbahn.architecture.Packages.MODEL;
+import static io.tagbahn.architecture.Packages.NET;
+import static io.tagbahn.architecture.Packages.NODE;
+import static io.tagbahn.architecture.Packages.OWNERSHIP;
+import static io.tagbahn.architecture.Packages.PEER_EDGE;
+import static io.tagbahn.architecture.Packages.PROBE;
+import static io.tagbahn.architecture.Packages.PROTOCOL;
+import static io.tagbahn.architecture.Packages.REPLICATION;
+import static io.tagbahn.architecture.Packages.RESILIENCE;
+import static io.tagbahn.architecture.Packages.REST_EDGE;
+import static io.tagbahn.architecture.Packages.RING;
+import static io.tagbahn.architecture.Packages.RPC;
+import static io.tagbahn.architecture.Packages.SECURITY;
+import static io.tagbahn.architecture.Packages.SEMANTICS;
+import static io.tagbahn.architecture.Packages.SERVER;
+import static io.tagbahn.architecture.Packages.SERVICE;
+import static io.tagbahn.architecture.Packages.SPARQL_EDGE;
+import static io.tagbahn.architecture.Packages.STORE;
+import static io.tagbahn.architecture.Packages.SWIM;
+import static io.tagbahn.architecture.Packages.THRIFT;
+import static io.tagbahn.architecture.Packages.THRIFT_EDGE;
+import static io.tagbahn.architecture.Packages.WIRE;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
+import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.health.probe.Prober;
+import io.tagbahn.server.node.InvalidConfig;
+import io.tagbahn.server.node.ListenAddress;
 import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Dependencies point one way: model, cores, cluster, service, edges, node. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Dependencies point one way: node, edges, services, features, cluster, cores, model. */
+@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
 final class DependencyDirectionTest {
 
-    private static final String MODEL = "io.tagbahn.model..";
-    private static final String SEMANTICS = "io.tagbahn.semantics..";
-    private static final String THRIFT = "io.tagbahn.thrift..";
-    /** Where the client library turns its own types into those of the wire. */
+    /** The client's classes that map its own types to the generated ones. */
     private static final String CLIENT_WIRE = "io\\.tagbahn\\.client\\.Thrift\\w+(\\$.*)?";
-
-    private static final String WIRE = "io.tagbahn.wire..";
-    private static final String RPC = "io.tagbahn.rpc..";
-    private static final String SERVER = "io.tagbahn.server..";
-    private static final String STORE = "io.tagbahn.server.store..";
-    private static final String RING = "io.tagbahn.server.ring..";
-    private static final String SWIM = "io.tagbahn.server.swim..";
-    private static final String REPLICATION = "io.tagbahn.server.replication..";
-    private static final String ADMISSION = "io.tagbahn.server.admission..";
-    private static final String HEALTH = "io.tagbahn.server.health..";
-    private static final String PROBE = "io.tagbahn.server.probe..";
-    private static final String CLUSTER = "io.tagbahn.server.cluster..";
-    private static final String GOSSIP = "io.tagbahn.server.gossip..";
-    private static final String SECURITY = "io.tagbahn.server.security..";
-    private static final String SERVICE = "io.tagbahn.server.service..";
-    private static final String EDGE = "io.tagbahn.server.edge..";
-    private static final String THRIFT_EDGE = "io.tagbahn.server.edge.thrift..";
-    private static final String HTTP_EDGE = "io.tagbahn.server.edge.http..";
-    private static final String PEER_EDGE = "io.tagbahn.server.edge.peer..";
-    private static final String DNS_EDGE = "io.tagbahn.server.edge.dns..";
-    private static final String SPARQL_EDGE = "io.tagbahn.server.edge.sparql..";
-    private static final String NODE = "io.tagbahn.server.node..";
-    private static final String CLIENT = "io.tagbahn.client..";
-    private static final String RESILIENCE = "io.tagbahn.client.resilience..";
-    private static final String CALLS = "io.tagbahn.client.calls..";
-    private static final String BENCH = "io.tagbahn.bench..";
-    private static final String CLI = "io.tagbahn.cli..";
 
     @ArchTest
     static final ArchRule modelDependsOnTheJdkOnly = classes()
@@ -65,9 +83,9 @@ final class DependencyDirectionTest {
             .resideInAPackage(SEMANTICS)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(THRIFT, WIRE, RPC, SERVER, CLIENT, BENCH, CLI);
+            .resideInAnyPackage(THRIFT, WIRE, RPC, NET, SERVER, CLIENT, BENCH, CLI);
 
-    // The benchmark measures Netty and Jena by themselves, beside what is made of them.
+    // The benchmarks also measure Netty and Jena directly, as baselines.
     @ArchTest
     static final ArchRule jenaStaysInSemanticsAndSparql = noClasses()
             .that()
@@ -79,7 +97,7 @@ final class DependencyDirectionTest {
     @ArchTest
     static final ArchRule nettyStaysWhereProtocolsAre = noClasses()
             .that()
-            .resideOutsideOfPackages(RPC, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, BENCH)
+            .resideOutsideOfPackages(RPC, NET, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, BENCH)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
@@ -107,7 +125,7 @@ final class DependencyDirectionTest {
     @ArchTest
     static final ArchRule wireAndRpcKnowNeitherSide = noClasses()
             .that()
-            .resideInAnyPackage(THRIFT, WIRE, RPC)
+            .resideInAnyPackage(THRIFT, WIRE, RPC, NET, CONCURRENT)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(SERVER, CLIENT, BENCH, CLI);
@@ -128,7 +146,7 @@ final class DependencyDirectionTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(RESILIENCE, "java..", "org.jspecify..");
 
-    // Calls to services are built on the client as anybody's code is.
+    // client.calls uses the client like any application does.
     @ArchTest
     static final ArchRule clientDoesNotKnowTheCallsBuiltOnIt = noClasses()
             .that()
@@ -161,7 +179,19 @@ final class DependencyDirectionTest {
             .resideInAnyPackage(STORE, RING, SWIM, REPLICATION)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(CLUSTER, GOSSIP, SERVICE, EDGE, NODE, THRIFT, WIRE, RPC);
+            .resideInAnyPackage(
+                    CLUSTER,
+                    INFERENCE,
+                    FEATURE_REPLICATION,
+                    GOSSIP,
+                    SERVICE,
+                    EDGE,
+                    NODE,
+                    PROBE,
+                    THRIFT,
+                    WIRE,
+                    RPC,
+                    NET);
 
     @ArchTest
     static final ArchRule storeDoesNotKnowTheOtherCores = noClasses()
@@ -202,7 +232,21 @@ final class DependencyDirectionTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    STORE, RING, SWIM, REPLICATION, CLUSTER, GOSSIP, SERVICE, EDGE, NODE, THRIFT, WIRE, RPC);
+                    STORE,
+                    RING,
+                    SWIM,
+                    REPLICATION,
+                    CLUSTER,
+                    INFERENCE,
+                    FEATURE_REPLICATION,
+                    GOSSIP,
+                    SERVICE,
+                    EDGE,
+                    NODE,
+                    THRIFT,
+                    WIRE,
+                    RPC,
+                    NET);
 
     @ArchTest
     static final ArchRule healthKnowsNoOtherPartOfTheServer = noClasses()
@@ -211,24 +255,54 @@ final class DependencyDirectionTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    STORE, RING, SWIM, REPLICATION, CLUSTER, GOSSIP, SERVICE, EDGE, NODE, PROBE, THRIFT, WIRE, RPC);
+                    STORE,
+                    RING,
+                    SWIM,
+                    REPLICATION,
+                    CLUSTER,
+                    INFERENCE,
+                    FEATURE_REPLICATION,
+                    GOSSIP,
+                    SERVICE,
+                    EDGE,
+                    NODE,
+                    PROBE,
+                    THRIFT,
+                    WIRE,
+                    RPC,
+                    NET);
 
-    // A check goes to an instance: it needs nothing of what the registry holds.
+    // A probe only talks to an instance, so it needs none of the registry's data.
     @ArchTest
-    static final ArchRule probesKnowWhatIsAskedOfThemOnly = noClasses()
+    static final ArchRule probesKnowNothingOfTheRegistry = noClasses()
             .that()
             .resideInAPackage(PROBE)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(STORE, RING, SWIM, REPLICATION, GOSSIP, SERVICE, EDGE, NODE, THRIFT, WIRE, RPC);
+            .resideInAnyPackage(
+                    STORE,
+                    RING,
+                    SWIM,
+                    REPLICATION,
+                    CLUSTER,
+                    INFERENCE,
+                    FEATURE_REPLICATION,
+                    GOSSIP,
+                    SERVICE,
+                    EDGE,
+                    NODE,
+                    THRIFT,
+                    WIRE,
+                    RPC,
+                    NET);
 
     @ArchTest
-    static final ArchRule clusterKnowsNothingAboveIt = noClasses()
+    static final ArchRule clusterAndFeaturesKnowNothingAboveThem = noClasses()
             .that()
-            .resideInAPackage(CLUSTER)
+            .resideInAnyPackage(CLUSTER, INFERENCE, FEATURE_REPLICATION)
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(GOSSIP, PROBE, SERVICE, EDGE, NODE);
+            .dependOnClassesThat(
+                    resideInAnyPackage(GOSSIP, PROBE, SERVICE, EDGE, NODE).and(not(type(Prober.class))));
 
     @ArchTest
     static final ArchRule gossipKnowsMembersOnly = noClasses()
@@ -236,9 +310,9 @@ final class DependencyDirectionTest {
             .resideInAPackage(GOSSIP)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(STORE, RING, REPLICATION, SERVICE, EDGE, NODE, THRIFT, WIRE, RPC);
+            .resideInAnyPackage(STORE, RING, REPLICATION, SERVICE, EDGE, NODE, THRIFT, WIRE, RPC, NET);
 
-    // Keys belong to whoever holds them: what they protect is not their business.
+    // Key handling is independent of what the keys protect.
     @ArchTest
     static final ArchRule securityKnowsTheTransportOnly = noClasses()
             .that()
@@ -246,7 +320,20 @@ final class DependencyDirectionTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    STORE, RING, SWIM, REPLICATION, CLUSTER, GOSSIP, SERVICE, EDGE, NODE, THRIFT, WIRE, "io.netty..");
+                    STORE,
+                    RING,
+                    SWIM,
+                    REPLICATION,
+                    CLUSTER,
+                    INFERENCE,
+                    FEATURE_REPLICATION,
+                    GOSSIP,
+                    SERVICE,
+                    EDGE,
+                    NODE,
+                    THRIFT,
+                    WIRE,
+                    "io.netty..");
 
     @ArchTest
     static final ArchRule serviceKnowsNothingAboveIt = noClasses()
@@ -256,7 +343,7 @@ final class DependencyDirectionTest {
             .dependOnClassesThat()
             .resideInAnyPackage(EDGE, NODE);
 
-    // A peer is part of the service's answers: it holds the forms that edges have made of it.
+    // InstanceView is part of the services' results: it caches each edge's encoding of an instance.
     @ArchTest
     static final ArchRule edgesCallTheServiceOnly = noClasses()
             .that()
@@ -264,11 +351,12 @@ final class DependencyDirectionTest {
             .and()
             .resideOutsideOfPackage(PEER_EDGE)
             .should()
-            .dependOnClassesThat(resideInAnyPackage(STORE, RING, SWIM, REPLICATION, CLUSTER, NODE)
-                    .and(not(type(InstanceView.class)))
-                    .as("lie behind the service"));
+            .dependOnClassesThat(
+                    resideInAnyPackage(STORE, RING, SWIM, REPLICATION, CLUSTER, INFERENCE, FEATURE_REPLICATION, NODE)
+                            .and(not(type(InstanceView.class)))
+                            .as("lie behind the service"));
 
-    // A call from another node reaches what this one holds, and has no way to a third.
+    // A call from another node reaches this node's local roles only, so it cannot be forwarded to a third.
     @ArchTest
     static final ArchRule callsOfNodesAreNotForwarded = noClasses()
             .that()
@@ -278,10 +366,105 @@ final class DependencyDirectionTest {
             .resideInAnyPackage(SERVICE, RING, SWIM, REPLICATION, NODE);
 
     @ArchTest
-    static final ArchRule edgesDoNotKnowEachOther =
-            slices().matching("io.tagbahn.server.edge.(*)..").should().notDependOnEachOther();
+    static final ArchRule apisShareOnlyTheHttpServer = slices().matching("io.tagbahn.server.edge.(*)..")
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(
+                    resideInAnyPackage(REST_EDGE, SPARQL_EDGE, "io.tagbahn.server.edge.metrics.."),
+                    resideInAnyPackage(HTTP_EDGE));
 
     @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("io.tagbahn.(**)").should().beFreeOfCycles();
+    static final ArchRule httpServerDoesNotKnowTheServices = noClasses()
+            .that()
+            .resideInAPackage(HTTP_EDGE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(SERVICE);
+
+    @ArchTest
+    static final ArchRule clusterKnowsNoFeature = noClasses()
+            .that()
+            .resideInAPackage(CLUSTER)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    INFERENCE, "io.tagbahn.server.ontology..", ACCESS + "..", ADMISSION + "..", HEALTH + "..");
+
+    @ArchTest
+    static final ArchRule clusterPackagesDependDownwards = downwards(
+            "io.tagbahn.server.cluster",
+            List.of(Set.of("write"), Set.of("read", "repair"), Set.of("ownership"), Set.of("replica"), Set.of("view")));
+
+    @ArchTest
+    static final ArchRule ownershipStaysBehindTheClusterAndItsFeatures = noClasses()
+            .that()
+            .resideOutsideOfPackages(CLUSTER, INFERENCE, FEATURE_REPLICATION, NODE)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(OWNERSHIP);
+
+    @ArchTest
+    static final ArchRule protocolDependsOnValueTypesOnly = classes()
+            .that()
+            .resideInAPackage(PROTOCOL)
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(PROTOCOL, MODEL, SEMANTICS, "java..", "org.jspecify..");
+
+    @ArchTest
+    static final ArchRule rpcFoundationsDoNotKnowRpc = noClasses()
+            .that()
+            .resideInAnyPackage(CODEC, NET, CONCURRENT)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.tagbahn.rpc", WIRE, THRIFT);
+
+    @ArchTest
+    static final ArchRule commandLinePackagesDependDownwards = downwards(
+            "io.tagbahn.cli", List.of(Set.of("bench"), Set.of("command"), Set.of("terms"), Set.of("console")));
+
+    // RepositoryTest checks the same in the sources and POMs of the modules that are not on this class path.
+    @ArchTest
+    static final ArchRule nothingDependsOnTheLab =
+            noClasses().should().dependOnClassesThat().resideInAPackage(LAB);
+
+    // The public NodeConfig exposes ClusterConfig, InvalidConfig and ListenAddress, so they cannot move down into the
+    // subpackages that use them without breaking compiled programs.
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles = slices().matching("io.tagbahn.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(resideInAnyPackage(CLUSTER), type(ClusterConfig.class))
+            .ignoreDependency(resideInAnyPackage(NODE), belongToAnyOf(InvalidConfig.class, ListenAddress.class));
+
+    /**
+     * Requires the subpackages of a package to use only those in later tiers, and not the package itself. A subpackage that
+     * is in no tier fails the rule.
+     */
+    private static ArchRule downwards(String root, List<Set<String>> tiers) {
+        List<String> below = tiers.stream()
+                .flatMap(Set::stream)
+                .map(name -> root + "." + name + "..")
+                .collect(Collectors.toCollection(ArrayList::new));
+        CompositeArchRule rule = CompositeArchRule.of(classes()
+                .that()
+                .resideInAPackage(root + ".*..")
+                .should()
+                .resideInAnyPackage(below.toArray(String[]::new)));
+        for (Set<String> tier : tiers) {
+            tier.forEach(name -> below.remove(root + "." + name + ".."));
+            for (String name : tier) {
+                String own = root + "." + name + "..";
+                rule = rule.and(noClasses()
+                        .that()
+                        .resideInAPackage(own)
+                        .should()
+                        .dependOnClassesThat(resideInAnyPackage(root + "..")
+                                .and(not(resideInAnyPackage(own)))
+                                .and(not(resideInAnyPackage(below.toArray(String[]::new))))
+                                .and(not(type(ClusterConfig.class)))));
+            }
+        }
+        return rule;
+    }
 }

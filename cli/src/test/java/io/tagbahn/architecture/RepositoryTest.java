@@ -81,6 +81,19 @@ final class RepositoryTest {
     }
 
     @Test
+    void nothingOutsideTheLabDependsOnIt() throws IOException {
+        // Matches imports, class names in strings, and Maven dependencies.
+        Pattern lab = Pattern.compile("io\\.tagbahn\\.lab\\.\\w|<artifactId>tagbahn-(bench-)?lab<");
+        Path labModule = ROOT.resolve("bench/lab");
+        assertThat(Files.readString(labModule.resolve("pom.xml"))).containsPattern(lab);
+        assertThat(offenders(
+                        Set.of("java", "xml"),
+                        (file, text) ->
+                                !file.startsWith(labModule) && lab.matcher(text).find()))
+                .isEmpty();
+    }
+
+    @Test
     void classesStayShortEnoughToRead() {
         assertThat(offenders("java", (file, text) -> text.lines().count() > 650))
                 .isEmpty();

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.architecture;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import java.util.regex.Pattern;
+
+/**
+ * Selects the classes of the distribution. Tests are left out, and so are {@code bench/lab} and {@code bench/micro}, which
+ * are on the class path when the whole project is compiled as one.
+ */
+final class ShippedClasses implements ImportOption {
+
+    private static final Pattern DEVELOPER_TOOLS =
+            Pattern.compile(".*/io/tagbahn/(lab/.*|bench/micro/.*|.*Micro(\\$.*)?\\.class)");
+
+    @Override
+    public boolean includes(Location location) {
+        return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.matches(DEVELOPER_TOOLS);
+    }
+}
