@@ -26,18 +26,15 @@ import io.tagbahn.server.gossip.Roster;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.health.cluster.HealthChecker;
-import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
-import io.tagbahn.server.ontology.cluster.OntologyPeer;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -45,10 +42,6 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
-import io.tagbahn.server.protocol.MatchRequest;
-import io.tagbahn.server.protocol.MatchResponse;
-import io.tagbahn.server.protocol.OntologyHead;
-import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -158,8 +151,8 @@ public final class SimulatedCluster {
         public final Cluster cluster;
         final ClusterInference inference;
         final Optional<HealthChecker> health;
-        private final OntologyReplicator ontologies;
-        private final InferencePeer matcher;
+        final OntologyReplicator ontologies;
+        final InferencePeer matcher;
         private final Roster roster;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Runnable> doubters = new ArrayList<>();
@@ -227,9 +220,9 @@ public final class SimulatedCluster {
                     own);
             Ownership ownership = cluster.ownership();
             this.ontologies = new OntologyReplicator(
-                    meaning.shelf(), ownership, links.role(FeatureLink::new), config, timer, ticker, own);
+                    meaning.shelf(), ownership, links.role(SimulatedFeatureLink::new), config, timer, ticker, own);
             this.matcher = new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ticker);
-            PeerLookup<InferencePeer> matchers = links.role(FeatureLink::new);
+            PeerLookup<InferencePeer> matchers = links.role(SimulatedFeatureLink::new);
             this.inference = new ClusterInference(meaning, ownership, matchers.withLocal(matcher), timer, ticker);
             this.health = Optional.ofNullable(prober)
                     .map(probes -> new HealthChecker(
@@ -237,7 +230,7 @@ public final class SimulatedCluster {
                             instance -> probed(probes.apply(id, instance)),
                             replica,
                             ownership,
-                            links.roleUnlessStalled(FeatureLink::new),
+                            links.roleUnlessStalled(SimulatedFeatureLink::new),
                             cluster.coordinator(),
                             CALL_TIMEOUT,
                             timer,
@@ -456,40 +449,6 @@ public final class SimulatedCluster {
         });
     }
 
-    /** The roles of the features, over the same link. */
-    private record FeatureLink(Link link) implements InferencePeer, OntologyPeer, HealthPeer {
-
-        @Override
-        public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
-            return link.callNode(deadlineNanos, node -> node.matcher.match(question, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
-            return link.callNode(
-                    deadlineNanos,
-                    node -> node.health
-                            .map(health -> health.check(id, deadlineNanos))
-                            .orElseGet(() -> CompletableFuture.failedFuture(
-                                    new RegistryFault("no health checks on this node"))));
-        }
-
-        @Override
-        public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
-            return link.callNode(deadlineNanos, node -> node.ontologies.ontologies(digest, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<byte[]> ontologyPart(OntologyHead head, int offset, long deadlineNanos) {
-            return link.callNode(deadlineNanos, node -> node.ontologies.ontologyPart(head, offset, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<Boolean> ontologyChanged(String asker, OntologyHead head, long deadlineNanos) {
-            return link.callNode(deadlineNanos, node -> node.ontologies.ontologyChanged(asker, head, deadlineNanos));
-        }
-    }
-
     /** Whether copies are short enough for a message; nothing is worked out where any length is. */
     private boolean fits(Supplier<CopyPage> copies) {
         if (frameBytesMax == Integer.MAX_VALUE) {
@@ -504,7 +463,7 @@ public final class SimulatedCluster {
     }
 
     /** The way from one node to another. */
-    private final class Link implements RemoteReplica {
+    final class Link implements RemoteReplica {
         private final SimulatedNode from;
         private final String to;
         private final StallDetector silence = new StallDetector();
@@ -518,8 +477,7 @@ public final class SimulatedCluster {
             return callNode(deadlineNanos, node -> question.apply(node.cluster.self()));
         }
 
-        private <T> CompletionStage<T> callNode(
-                long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
+        <T> CompletionStage<T> callNode(long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
             CompletableFuture<T> answer = new CompletableFuture<>();
             StallDetector.Sent then = silence.sent(0);
             from.later(Duration.ofNanos(Math.max(0, deadlineNanos - nowNanos())), () -> {

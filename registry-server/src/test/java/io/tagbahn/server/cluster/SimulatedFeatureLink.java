@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.health.cluster.HealthPeer;
+import io.tagbahn.server.inference.InferencePeer;
+import io.tagbahn.server.ontology.cluster.OntologyPeer;
+import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.MatchRequest;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.server.store.InstanceView;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The roles of a simulated node's features, reached over the same lossy link as its replica. */
+record SimulatedFeatureLink(SimulatedCluster.Link link) implements InferencePeer, OntologyPeer, HealthPeer {
+
+    @Override
+    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.matcher.match(question, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
+        return link.callNode(
+                deadlineNanos,
+                node -> node.health
+                        .map(health -> health.check(id, deadlineNanos))
+                        .orElseGet(() ->
+                                CompletableFuture.failedFuture(new RegistryFault("no health checks on this node"))));
+    }
+
+    @Override
+    public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.ontologies.ontologies(digest, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<byte[]> ontologyPart(OntologyHead head, int offset, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.ontologies.ontologyPart(head, offset, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> ontologyChanged(String asker, OntologyHead head, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.ontologies.ontologyChanged(asker, head, deadlineNanos));
+    }
+}
