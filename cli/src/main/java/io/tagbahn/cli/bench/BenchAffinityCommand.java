@@ -96,7 +96,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("affinity", document(rows), new AffinityReport(rows), environment);
+        resultFiles.publish("affinity", document(rows), new AffinityReport(rows), environment);
         return ExitCode.DONE;
     }
 

@@ -88,7 +88,7 @@ final class BenchChainCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("chain", document(rows), new ChainReport(rows), environment);
+        resultFiles.publish("chain", document(rows), new ChainReport(rows), environment);
         return ExitCode.DONE;
     }
 

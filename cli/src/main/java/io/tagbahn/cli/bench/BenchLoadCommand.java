@@ -169,7 +169,7 @@ final class BenchLoadCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("load", document(rows), new LoadReport(rows), environment);
+        resultFiles.publish("load", document(rows), new LoadReport(rows), environment);
         return ExitCode.DONE;
     }
 

@@ -121,7 +121,7 @@ final class BenchOverloadCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("overload", document(results), new OverloadReport(results), environment);
+        resultFiles.publish("overload", document(results), new OverloadReport(results), environment);
         return ExitCode.DONE;
     }
 

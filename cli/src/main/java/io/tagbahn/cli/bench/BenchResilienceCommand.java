@@ -92,7 +92,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("resilience", document(rows), new ResilienceReport(rows), environment);
+        resultFiles.publish("resilience", document(rows), new ResilienceReport(rows), environment);
         return ExitCode.DONE;
     }
 

@@ -120,7 +120,7 @@ final class BenchScaleCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
-        resultFiles.deliver("scale", document(results), new ScaleReport(plan, results), environment);
+        resultFiles.publish("scale", document(results), new ScaleReport(plan, results), environment);
         return ExitCode.DONE;
     }
 

@@ -36,12 +36,15 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench thesis}. */
 @Command(
         name = "thesis",
-        description =
-                "Repeat the thesis's experiments and show its figures, which come from another machine, beside ours:"
-                        + " register 1,000 tags, discover 100 names and list all entries, with single-name and multi-tag"
-                        + " calls. The last row is the whole consumer flow: list all tags, infer with Jena, fetch the hosts."
-                        + " Cold runs start new node processes and a new client JVM each time, as the thesis did."
-                        + " Warm runs start new, empty clusters in warmed-up JVMs.",
+        description = {
+            "Repeat the thesis's experiments and show its figures beside ours.",
+            "",
+            "The thesis's figures come from another machine. The experiments register 1,000 tags, discover"
+                    + " 100 names and list all entries, with single-name and multi-tag calls. The last row is the whole"
+                    + " consumer flow: list all tags, infer with Jena, fetch the hosts. Cold runs start new node"
+                    + " processes and a new client JVM each time, as the thesis did. Warm runs start new, empty"
+                    + " clusters in warmed-up JVMs."
+        },
         footer = {
             "",
             "Examples:",
@@ -130,7 +133,7 @@ final class BenchThesisCommand implements Callable<Integer> {
             Folders.remove(data);
         }
         ThesisReport report = new ThesisReport(rows);
-        figures.deliver("thesis", document(plan, rows, report), report, environment);
+        figures.publish("thesis", document(plan, rows, report), report, environment);
         return ExitCode.DONE;
     }
 

@@ -10,7 +10,7 @@ final class MachineInfo {
 
     private MachineInfo() {}
 
-    static String inWords() {
+    static String summary() {
         JsonObject machine = here();
         return machine.get("processors").getAsInt() + " processors, "
                 + machine.get("system").getAsString() + ", "

@@ -41,7 +41,7 @@ final class ResultFiles {
      *
      * @param name the benchmark's name, which starts each file name
      */
-    void deliver(String name, JsonObject document, Report report, Environment environment) {
+    void publish(String name, JsonObject document, Report report, Environment environment) {
         Path kept = out;
         if (kept != null) {
             Folders.write(kept.resolve(name + ".json"), document + "\n");
@@ -49,7 +49,7 @@ final class ResultFiles {
             report.moreTables()
                     .forEach((part, table) ->
                             Folders.write(kept.resolve(name + "-" + part + ".csv"), Report.csv(table)));
-            Folders.write(kept.resolve(name + ".html"), report.html(MachineInfo.inWords()));
+            Folders.write(kept.resolve(name + ".html"), report.html(MachineInfo.summary()));
             report.plots().forEach((plot, svg) -> Folders.write(kept.resolve(name + "-" + plot + ".svg"), svg));
         }
         if (json.isEnabled()) {
