@@ -44,16 +44,16 @@ public final class AdmissionController {
 
     private static final Duration QUOTA_WAIT = Duration.ofMillis(500);
 
-    private final AdmissionTerms terms;
+    private final AdmissionTerms config;
     private final BooleanSupplier othersHaveRoom;
     private final Predicate<String> hasQuota;
     private final LongSupplier ticker;
     private final Supplier<RandomGenerator> randoms;
-    private final AdaptiveConcurrencyLimit reading;
-    private final AdaptiveConcurrencyLimit writing;
+    private final AdaptiveConcurrencyLimit reads;
+    private final AdaptiveConcurrencyLimit writes;
     private final AdmissionCounts counts = new AdmissionCounts();
     /** The gate of each event loop, keyed by the loop's thread. */
-    private final Map<Thread, LoopDoor> doors = new ConcurrentHashMap<>();
+    private final Map<Thread, LoopGate> gates = new ConcurrentHashMap<>();
 
     private final LongAdder sentElsewhere = new LongAdder();
     private final LongAdder sentLater = new LongAdder();
@@ -70,17 +70,17 @@ public final class AdmissionController {
      * @param randoms creates a random source for each event loop
      */
     public AdmissionController(
-            AdmissionTerms terms,
+            AdmissionTerms config,
             BooleanSupplier othersHaveRoom,
             Predicate<String> hasQuota,
             LongSupplier ticker,
             Supplier<RandomGenerator> randoms) {
         this.hasQuota = hasQuota;
-        this.terms = terms;
+        this.config = config;
         this.othersHaveRoom = othersHaveRoom;
         this.ticker = ticker;
-        this.reading = new AdaptiveConcurrencyLimit(terms.waitingMax(), terms.fast(Criticality.NORMAL));
-        this.writing = new AdaptiveConcurrencyLimit(terms.waitingMax(), terms.fast(Criticality.CRITICAL));
+        this.reads = new AdaptiveConcurrencyLimit(config.waitingMax(), config.fast(Criticality.NORMAL));
+        this.writes = new AdaptiveConcurrencyLimit(config.waitingMax(), config.fast(Criticality.CRITICAL));
         this.randoms = randoms;
     }
 
@@ -89,13 +89,13 @@ public final class AdmissionController {
      *
      * @return empty if admission control is off
      */
-    public Optional<LoopDoor> at(LoopTimes times) {
-        if (terms.mode() == AdmissionMode.OFF) {
+    public Optional<LoopGate> newGate(LoopTimes times) {
+        if (config.mode() == AdmissionMode.OFF) {
             return Optional.empty();
         }
-        LoopDoor door = new LoopDoor(new LoopAdmission(terms, times::idleNanos, randoms.get()));
-        doors.put(Thread.currentThread(), door);
-        return Optional.of(door);
+        LoopGate gate = new LoopGate(new LoopAdmission(config, times::idleNanos, randoms.get()));
+        gates.put(Thread.currentThread(), gate);
+        return Optional.of(gate);
     }
 
     public AdmissionCounts counts() {
@@ -112,20 +112,20 @@ public final class AdmissionController {
     }
 
     /** Returns the current concurrency limit for reads that wait for other nodes. */
-    public int readingLimit() {
-        return reading.limit();
+    public int readLimit() {
+        return reads.limit();
     }
 
     /**
      * Returns the current concurrency limit for writes. It is separate and tolerates more latency, so reads cannot
      * starve writes.
      */
-    public int writingLimit() {
-        return writing.limit();
+    public int writeLimit() {
+        return writes.limit();
     }
 
-    private AdaptiveConcurrencyLimit waiting(Criticality criticality) {
-        return criticality == Criticality.CRITICAL ? writing : reading;
+    private AdaptiveConcurrencyLimit limitFor(Criticality criticality) {
+        return criticality == Criticality.CRITICAL ? writes : reads;
     }
 
     /** Returns true if a request was shed in the last second. */
@@ -135,38 +135,38 @@ public final class AdmissionController {
 
     /**
      * Runs the second check, and returns the context with its deadline reduced by the time already spent on this node.
-     * Applies to the request that this thread's gate last admitted or {@linkplain LoopDoor#resume resumed}.
+     * Applies to the request that this thread's gate last admitted or {@linkplain LoopGate#resume resumed}.
      *
-     * @param told the context sent by the caller
+     * @param requested the context sent by the caller
      * @param arrivedNanos the ticker's value when the request was read
      * @param peer the caller's address
      * @throws Overloaded if the request is marked sheddable and such requests are being shed, or if the caller is over
      *     its quota
      */
-    public CallContext admitted(CallContext told, long arrivedNanos, SocketAddress peer) {
-        LoopDoor door = doors.get(Thread.currentThread());
-        if (door != null && told.criticality() == Criticality.SHEDDABLE) {
-            door.checkTold();
+    public CallContext admitted(CallContext requested, long arrivedNanos, SocketAddress peer) {
+        LoopGate gate = gates.get(Thread.currentThread());
+        if (gate != null && requested.criticality() == Criticality.SHEDDABLE) {
+            gate.checkSheddable();
         }
-        if (door != null && door.begun != Criticality.CRITICAL) {
-            checkQuota(told, door.begun, peer);
+        if (gate != null && gate.current != Criticality.CRITICAL) {
+            checkQuota(requested, gate.current, peer);
         }
-        if (told.deadline().isEmpty()) {
-            return told;
+        if (requested.deadline().isEmpty()) {
+            return requested;
         }
         Duration waited = Duration.ofNanos(ticker.getAsLong() - arrivedNanos);
-        Duration remaining = told.deadline().get().minus(waited);
+        Duration remaining = requested.deadline().get().minus(waited);
         if (remaining.isNegative() || remaining.isZero()) {
-            if (door != null) {
-                counts.count(AdmissionDecision.EXPIRED, door.begun);
+            if (gate != null) {
+                counts.count(AdmissionDecision.EXPIRED, gate.current);
             }
-            return told.withDeadline(Duration.ZERO);
+            return requested.withDeadline(Duration.ZERO);
         }
-        return told.withDeadline(remaining);
+        return requested.withDeadline(remaining);
     }
 
     /** Formats an address as {@code host:port}. */
-    public static String shown(SocketAddress peer) {
+    public static String formatAddress(SocketAddress peer) {
         if (peer instanceof InetSocketAddress address && !address.isUnresolved()) {
             String host = address.getAddress().getHostAddress();
             return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + address.getPort();
@@ -174,7 +174,7 @@ public final class AdmissionController {
         return peer.toString();
     }
 
-    private void checkQuota(CallContext context, Criticality usual, SocketAddress peer) {
+    private void checkQuota(CallContext context, Criticality criticality, SocketAddress peer) {
         String caller = context.caller()
                 .orElseGet(() -> peer instanceof InetSocketAddress address
                         ? address.getAddress().getHostAddress()
@@ -182,8 +182,8 @@ public final class AdmissionController {
         if (hasQuota.test(caller)) {
             return;
         }
-        counts.count(AdmissionDecision.OVER_QUOTA, usual);
-        if (terms.mode() == AdmissionMode.ENFORCE) {
+        counts.count(AdmissionDecision.OVER_QUOTA, criticality);
+        if (config.mode() == AdmissionMode.ENFORCE) {
             throw new Overloaded(
                     "caller '" + caller + "' exceeded its request quota", Signal.RETRY_AFTER, Optional.of(QUOTA_WAIT));
         }
@@ -195,15 +195,15 @@ public final class AdmissionController {
      * @param elsewhere true to retry on another node
      * @param waitMillis otherwise, the delay before retrying
      */
-    public record Refusal(boolean elsewhere, double waitMillis) {}
+    public record Rejection(boolean elsewhere, double waitMillis) {}
 
     /** The admission gate of one event loop. Confined to the loop's thread. */
-    public final class LoopDoor {
+    public final class LoopGate {
 
         private final LoopAdmission loop;
-        private Criticality begun = Criticality.NORMAL;
+        private Criticality current = Criticality.NORMAL;
 
-        private LoopDoor(LoopAdmission loop) {
+        private LoopGate(LoopAdmission loop) {
             this.loop = loop;
         }
 
@@ -213,22 +213,22 @@ public final class AdmissionController {
          * @param criticality the operation's criticality
          * @param waitedNanos an upper bound on the time the request has been queued
          */
-        public Optional<Refusal> refusal(Criticality criticality, long waitedNanos, long nowNanos) {
-            begun = criticality;
-            AdmissionDecision decision = waiting(begun).hasRoom(begun)
-                    ? loop.decide(begun, waitedNanos, nowNanos)
+        public Optional<Rejection> reject(Criticality criticality, long waitedNanos, long nowNanos) {
+            current = criticality;
+            AdmissionDecision decision = limitFor(current).hasRoom(current)
+                    ? loop.decide(current, waitedNanos, nowNanos)
                     : AdmissionDecision.CROWDED;
-            counts.count(decision, begun);
+            counts.count(decision, current);
             if (decision == AdmissionDecision.ADMITTED) {
                 return Optional.empty();
             }
             noteShed(nowNanos);
-            if (terms.mode() == AdmissionMode.OBSERVE) {
+            if (config.mode() == AdmissionMode.OBSERVE) {
                 return Optional.empty();
             }
             boolean elsewhere = isBetterElsewhere();
             (elsewhere ? sentElsewhere : sentLater).increment();
-            return Optional.of(new Refusal(elsewhere, WAIT_MILLIS * loop.excess()));
+            return Optional.of(new Rejection(elsewhere, WAIT_MILLIS * loop.excess()));
         }
 
         /**
@@ -237,7 +237,7 @@ public final class AdmissionController {
          * @param criticality the operation's criticality
          */
         public void resume(Criticality criticality) {
-            begun = criticality;
+            current = criticality;
         }
 
         private boolean isBetterElsewhere() {
@@ -245,12 +245,12 @@ public final class AdmissionController {
         }
 
         /** Checks the current request again, because its context marks it as sheddable. */
-        void checkTold() {
-            if (loop.holds(begun, Criticality.SHEDDABLE)) {
+        void checkSheddable() {
+            if (loop.holds(current, Criticality.SHEDDABLE)) {
                 return;
             }
             counts.count(AdmissionDecision.SHED, Criticality.SHEDDABLE);
-            if (terms.mode() == AdmissionMode.ENFORCE) {
+            if (config.mode() == AdmissionMode.ENFORCE) {
                 boolean elsewhere = isBetterElsewhere();
                 throw new Overloaded(
                         OVERLOADED_MESSAGE,
@@ -262,13 +262,13 @@ public final class AdmissionController {
         }
 
         /** Records that a request has started to wait for other nodes. */
-        public void waits(Criticality criticality) {
-            waiting(criticality).begin();
+        public void waitStarted(Criticality criticality) {
+            limitFor(criticality).begin();
         }
 
         /** Records the latency of a request that waited for other nodes. */
-        public void answered(Criticality criticality, long tookNanos) {
-            waiting(criticality).end(tookNanos, ticker.getAsLong());
+        public void waitEnded(Criticality criticality, long tookNanos) {
+            limitFor(criticality).end(tookNanos, ticker.getAsLong());
         }
     }
 

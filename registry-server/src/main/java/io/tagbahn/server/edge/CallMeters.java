@@ -103,12 +103,12 @@ public final class CallMeters {
         private static final int SHORTEST_BITS = 14;
 
         /** Each bucket's bound is twice the previous one. Calls slower than 17 s go into an extra overflow bucket. */
-        private static final int INTERVALS = 21;
+        private static final int BUCKETS = 21;
 
         private final String protocol;
         private final String operation;
         private final Map<Outcome, LongAdder> outcomes = new EnumMap<>(Outcome.class);
-        private final LongAdder[] intervals = new LongAdder[INTERVALS + 1];
+        private final LongAdder[] buckets = new LongAdder[BUCKETS + 1];
         private final LongAdder nanos = new LongAdder();
 
         private Meter(String protocol, String operation) {
@@ -117,15 +117,15 @@ public final class CallMeters {
             for (Outcome outcome : Outcome.values()) {
                 outcomes.put(outcome, new LongAdder());
             }
-            for (int i = 0; i < intervals.length; i++) {
-                intervals[i] = new LongAdder();
+            for (int i = 0; i < buckets.length; i++) {
+                buckets[i] = new LongAdder();
             }
         }
 
         /** Records a completed call. */
         public void ended(Outcome outcome, long tookNanos) {
             adder(outcome).increment();
-            intervals[intervalOf(tookNanos)].increment();
+            buckets[bucketOf(tookNanos)].increment();
             nanos.add(tookNanos);
         }
 
@@ -133,9 +133,9 @@ public final class CallMeters {
             return Objects.requireNonNull(outcomes.get(outcome));
         }
 
-        private static int intervalOf(long tookNanos) {
+        private static int bucketOf(long tookNanos) {
             int bits = Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, tookNanos) - 1);
-            return Math.min(INTERVALS, Math.max(0, bits - SHORTEST_BITS));
+            return Math.min(BUCKETS, Math.max(0, bits - SHORTEST_BITS));
         }
 
         public String protocol() {
@@ -158,16 +158,16 @@ public final class CallMeters {
         /** Returns the count per bucket, not cumulative. The last bucket is the overflow bucket. */
         public List<Long> counts() {
             List<Long> counts = new ArrayList<>();
-            for (LongAdder interval : intervals) {
+            for (LongAdder interval : buckets) {
                 counts.add(interval.sum());
             }
             return counts;
         }
 
         /** Returns the upper bound of each bucket in seconds. The last is infinity. */
-        public static List<Double> ends() {
+        public static List<Double> bucketBounds() {
             List<Double> ends = new ArrayList<>();
-            for (int i = 0; i < INTERVALS; i++) {
+            for (int i = 0; i < BUCKETS; i++) {
                 ends.add((1L << (SHORTEST_BITS + i)) / 1e9);
             }
             ends.add(Double.POSITIVE_INFINITY);

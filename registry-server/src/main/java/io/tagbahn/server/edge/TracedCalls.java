@@ -37,14 +37,14 @@ public final class TracedCalls {
             if (span == null) {
                 return call.get();
             }
-            CompletionStage<R> answer;
+            CompletionStage<R> response;
             try {
-                answer = Span.within(span, call);
+                response = Span.within(span, call);
             } catch (RuntimeException e) {
                 span.end(e);
                 throw e;
             }
-            return answer.whenComplete((result, error) -> span.end(failure(result, error)));
+            return response.whenComplete((result, error) -> span.end(failure(result, error)));
         }
 
         private static @Nullable Throwable failure(@Nullable TBase<?, ?> result, @Nullable Throwable error) {

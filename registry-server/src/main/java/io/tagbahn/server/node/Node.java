@@ -106,11 +106,11 @@ public final class Node implements AutoCloseable {
     private final NodeAccess access;
     private final RequestGuard guard;
     private final Services services;
-    private final AdmissionController door;
+    private final AdmissionController admission;
     private final NodeMetrics metrics;
     private final Optional<Tracing> tracing;
     private final RpcServer server;
-    private final Optional<HttpPort> web;
+    private final Optional<HttpPort> http;
     private final HostPort advertised;
     private final Optional<DnsServer> dns;
     private final Joined joined = new Joined();
@@ -119,13 +119,13 @@ public final class Node implements AutoCloseable {
     private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
         try {
             long startedNanos = sources.ticker().getAsLong();
-            NodeResources basis = NodeResources.open(config, sources, opened);
-            DataDirectory directory = basis.directory();
-            this.id = basis.id();
-            this.keys = basis.keys();
-            this.access = basis.access();
+            NodeResources resources = NodeResources.open(config, sources, opened);
+            DataDirectory directory = resources.directory();
+            this.id = resources.id();
+            this.keys = resources.keys();
+            this.access = resources.access();
             OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES)));
-            LocalStore replica = opened.add(new LocalStore(
+            LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
                     config.limits().writesQueuedMax(),
@@ -133,7 +133,7 @@ public final class Node implements AutoCloseable {
                     sources.clock(),
                     statuses.load(),
                     statuses));
-            InferenceEngine meaning = opened.add(new InferenceEngine(
+            InferenceEngine inference = opened.add(new InferenceEngine(
                     config.ontologies(),
                     new OntologyFolder(directory.file(ONTOLOGIES)),
                     Runtime.getRuntime().availableProcessors(),
@@ -146,57 +146,59 @@ public final class Node implements AutoCloseable {
                             config.watches().changeBytesMax(),
                             config.limits().service().answerBytesMax()),
                     sources.ticker());
-            replica.onEntries(EntryListener.both(meaning.indexer(), changeLogs));
-            meaning.start();
-            replica.start();
-            this.guard = new RequestGuard(access.access(), meaning::closure, id, sources.ticker());
+            store.onEntries(EntryListener.both(inference.indexer(), changeLogs));
+            inference.start();
+            store.start();
+            this.guard = new RequestGuard(access.access(), inference::closure, id, sources.ticker());
             NodeInfo info =
                     new NodeInfo(id, version(), startedNanos, config.cluster().replicas());
-            this.services = services(replica, info, config.limits().service(), sources);
+            this.services = services(store, info, config.limits().service(), sources);
             Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"))),
                     opened.add(new AuditFile(directory.file("denied.log"))),
                     sources.ticker());
             guard.audit(audit);
-            this.door = new AdmissionController(
+            this.admission = new AdmissionController(
                     config.admission(),
                     joined::othersHaveRoom,
                     joined::hasQuota,
                     sources.ticker(),
                     () -> forked(sources.random()));
-            this.tracing = config.tracing().map(terms -> opened.add(new Tracing(terms, id, version())));
+            this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
             CallMeters meters = new CallMeters();
-            this.metrics = new NodeMetrics(parts(replica, meaning, meters));
-            ThriftAdmission gate = new ThriftAdmission(door);
+            this.metrics = new NodeMetrics(parts(store, inference, meters));
+            ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
             ConnectionBudget connections = connections(config);
             this.server = RpcServer.start(
                     loops,
                     config.listen().socketAddress(),
-                    ThriftMeter.metered(ofClients(publicMethods(config, gate, sources)), meters, sources.ticker()),
+                    ThriftMeter.metered(
+                            traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
                     config.rpc().limits().toBuilder()
                             .connectionsMax(connections.rpc())
                             .build(),
-                    gate,
+                    thriftAdmission,
                     access.tls());
             opened.add(() -> server.close(config.drain()));
             this.advertised = AdvertisedAddress.of(config, server.address().getPort());
-            this.web = HttpPort.open(
+            this.http = HttpPort.open(
                     config,
                     connections.http(),
                     services,
                     webResources(config, sources),
-                    door,
+                    admission,
                     meters,
                     access.tls(),
                     tracing,
                     sources);
-            web.ifPresent(opened::add);
+            http.ifPresent(opened::add);
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
-            new ClusterStartup(basis, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
-                    .enter(joining, replica, changeLogs, meaning);
-            this.dns = config.dns().map(terms -> opened.add(dns(terms.withConnectionsMax(connections.dns()), sources)));
+            new ClusterStartup(resources, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
+                    .enter(joining, store, changeLogs, inference);
+            this.dns = config.dns()
+                    .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
             guard.phase(Phase.READY);
             log.info("node {} is ready, listening on {}, advertised as {}", id, server.address(), advertised);
@@ -207,30 +209,30 @@ public final class Node implements AutoCloseable {
     }
 
     private static ConnectionBudget connections(NodeConfig config) {
-        ConnectionBudget asked = ConnectionBudget.configured(config);
-        ConnectionBudget shares =
-                FileDescriptorLimit.ofThisProcess().map(asked::within).orElse(asked);
-        if (!shares.equals(asked)) {
+        ConnectionBudget configured = ConnectionBudget.configured(config);
+        ConnectionBudget granted =
+                FileDescriptorLimit.ofThisProcess().map(configured::within).orElse(configured);
+        if (!granted.equals(configured)) {
             log.warn(
                     "the open file limit (ulimit -n) is too low: connection limits are {} instead of {}",
-                    shares,
-                    asked);
+                    granted,
+                    configured);
         }
-        return shares;
+        return granted;
     }
 
-    private Services services(LocalStore replica, NodeInfo info, ServiceLimits limits, Sources sources) {
+    private Services services(LocalStore store, NodeInfo info, ServiceLimits limits, Sources sources) {
         return new Services(
                 guard,
                 new RegistryService(
                         guard,
-                        replica,
+                        store,
                         this::cluster,
                         () -> joined.inference().closure(),
                         info,
                         limits,
                         sources.ticker()),
-                new DiscoveryService(guard, replica, this::cluster, limits),
+                new DiscoveryService(guard, store, this::cluster, limits),
                 new RegistrationsService(guard, this::cluster),
                 new SemanticService(guard, joined::inference),
                 new OntologyService(guard, this::cluster, joined::ontologies, limits, sources.clock()),
@@ -241,20 +243,20 @@ public final class Node implements AutoCloseable {
     /** Creates the resources that are mounted on the HTTP port. */
     private List<WebResource> webResources(NodeConfig config, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        resources.add(opened.add(new MetricsResource(metrics.metrics(), guard::checkReads, metrics::refresh)));
+        resources.add(opened.add(new MetricsResource(metrics.metrics(), guard::checkReadScope, metrics::refresh)));
         resources.add(new VocabularyResource());
         config.sparql()
-                .ifPresent(terms -> resources.add(
-                        opened.add(new SparqlResource(services, terms, sources.ticker(), sources.clock()))));
+                .ifPresent(settings -> resources.add(
+                        opened.add(new SparqlResource(services, settings, sources.ticker(), sources.clock()))));
         return resources;
     }
 
-    private NodeMetrics.Parts parts(LocalStore replica, InferenceEngine meaning, CallMeters meters) {
+    private NodeMetrics.Parts parts(LocalStore store, InferenceEngine inference, CallMeters meters) {
         return new NodeMetrics.Parts(
                 services,
-                replica,
-                meaning,
-                door,
+                store,
+                inference,
+                admission,
                 meters,
                 () -> server.stats(),
                 joined::presentMemberPort,
@@ -262,7 +264,7 @@ public final class Node implements AutoCloseable {
                 joined::presentHealth,
                 joined::presentWatches,
                 this::memberCounts,
-                () -> Optional.ofNullable(web).flatMap(opened -> opened.map(HttpPort::stats)),
+                () -> Optional.ofNullable(http).flatMap(opened -> opened.map(HttpPort::stats)),
                 () -> Optional.ofNullable(dns).flatMap(opened -> opened.map(DnsServer::stats)),
                 keys);
     }
@@ -272,13 +274,13 @@ public final class Node implements AutoCloseable {
         return metrics.metrics().table();
     }
 
-    private RpcService ofClients(RpcService methods) {
+    private RpcService traced(RpcService methods) {
         return tracing.map(spans -> TracedCalls.ofClients(methods, spans)).orElse(methods);
     }
 
-    private RpcService publicMethods(NodeConfig config, ThriftAdmission gate, Sources sources) {
+    private RpcService publicMethods(NodeConfig config, ThriftAdmission thriftAdmission, Sources sources) {
         return RpcService.builder()
-                .all(ThriftEdge.serviceOf(services, gate))
+                .all(ThriftEdge.serviceOf(services, thriftAdmission))
                 .all(GossipEdge.seed(
                         config.cluster().name(),
                         config.joining().keys().isPresent(),
@@ -287,9 +289,15 @@ public final class Node implements AutoCloseable {
                 .build();
     }
 
-    private DnsServer dns(DnsTerms terms, Sources sources) {
+    private DnsServer dns(DnsTerms settings, Sources sources) {
         return DnsServer.start(
-                terms, services, door, advertised.host(), sources.ticker(), sources.clock(), forked(sources.random()));
+                settings,
+                services,
+                admission,
+                advertised.host(),
+                sources.ticker(),
+                sources.clock(),
+                forked(sources.random()));
     }
 
     private static RandomGenerator forked(RandomGenerator random) {
@@ -340,7 +348,7 @@ public final class Node implements AutoCloseable {
 
     /** Returns the bound address of the HTTP port, or empty if HTTP is disabled. */
     public Optional<InetSocketAddress> httpAddress() {
-        return web.map(HttpPort::address);
+        return http.map(HttpPort::address);
     }
 
     /** Returns the Thrift address that the node advertises to clients and other nodes. */
@@ -379,11 +387,11 @@ public final class Node implements AutoCloseable {
         NodeCounters counters = new NodeCounters()
                 .gossip(gossip)
                 .port("rpc", server.stats())
-                .admission(door)
+                .admission(admission)
                 .denials(guard.denials());
         joined.presentMemberPort()
                 .ifPresent(port -> counters.port("peer", port.stats()).packets(port.seal()));
-        web.ifPresent(http -> counters.http(http.stats()));
+        http.ifPresent(port -> counters.http(port.stats()));
         keys.ifPresent(counters::keys);
         return counters;
     }

@@ -33,18 +33,18 @@ final class NodeAccess implements AutoCloseable {
 
     private final NodeConfig config;
     private final Node.Sources sources;
-    private final AccessFiles keeper;
+    private final AccessFiles files;
     private final TokenTable tokens;
     private final Access access;
     private final Optional<ReloadingTls> tls;
-    private volatile @Nullable TokenReplicator spread;
+    private volatile @Nullable TokenReplicator replicator;
 
     private NodeAccess(AccessMode mode, NodeConfig config, Node.Sources sources) {
         this.config = config;
         this.sources = sources;
-        this.tls = config.access().tls().map(files -> tls(files, sources.clock()));
-        this.keeper = new AccessFiles(config.dataDirectory(), tls);
-        this.tokens = new TokenTable(keeper, config.access().tokensMax(), sources.clock());
+        this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
+        this.files = new AccessFiles(config.dataDirectory(), tls);
+        this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
                 new Access(mode, config.access().anonymousReads(), tokens::present, this::knowsTokens, sources.clock());
     }
@@ -54,11 +54,11 @@ final class NodeAccess implements AutoCloseable {
         return new NodeAccess(mode, config, sources);
     }
 
-    private static ReloadingTls tls(TlsFiles files, InstantSource clock) {
+    private static ReloadingTls tls(TlsFiles tlsFiles, InstantSource clock) {
         try {
-            return ReloadingTls.open(files, clock);
+            return ReloadingTls.open(tlsFiles, clock);
         } catch (BadKeys e) {
-            throw AccessSettings.TLS_CERT.invalid(files.certificate().toString(), String.valueOf(e.getMessage()));
+            throw AccessSettings.TLS_CERT.invalid(tlsFiles.certificate().toString(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -73,7 +73,7 @@ final class NodeAccess implements AutoCloseable {
 
     AccessService service(RequestGuard guard, ServiceLimits limits) {
         RandomGenerator random = sources.random();
-        return new AccessService(guard, tokens, this::spread, limits, sources.clock(), random);
+        return new AccessService(guard, tokens, this::replicator, limits, sources.clock(), random);
     }
 
     TokenTable tokens() {
@@ -81,17 +81,17 @@ final class NodeAccess implements AutoCloseable {
     }
 
     /** Sets the replicator of the tokens, once the node has joined. */
-    void replicatedBy(TokenReplicator replicator) {
-        spread = replicator;
+    void replicatedBy(TokenReplicator tokenReplicator) {
+        replicator = tokenReplicator;
     }
 
     private boolean knowsTokens() {
-        TokenReplicator shared = spread;
+        TokenReplicator shared = replicator;
         return shared != null && shared.isReady();
     }
 
-    private TokenReplicator spread() {
-        TokenReplicator shared = spread;
+    private TokenReplicator replicator() {
+        TokenReplicator shared = replicator;
         if (shared == null) {
             throw new NotReady("node is starting", Optional.empty());
         }
@@ -100,7 +100,7 @@ final class NodeAccess implements AutoCloseable {
 
     /** Starts polling the data directory for bootstrap tokens, and the certificate files for changes. */
     void start(String node, Audit audit) {
-        keeper.start(handed -> take(handed, node, audit));
+        files.start(bootstrapTokens -> addBootstrapTokens(bootstrapTokens, node, audit));
         if (access.mode() == AccessMode.OPEN) {
             log.info("access is open: anyone who can reach {} can read and change everything", config.listen());
         } else if (tokens.present().size() == 0) {
@@ -111,25 +111,26 @@ final class NodeAccess implements AutoCloseable {
         }
     }
 
-    private boolean take(List<Token> handed, String node, Audit audit) {
+    private boolean addBootstrapTokens(List<Token> bootstrapTokens, String node, Audit audit) {
         // A file that has not been deleted yet is delivered again on every poll.
-        List<Token> fresh = handed.stream().filter(token -> !isKnown(token)).toList();
+        List<Token> fresh =
+                bootstrapTokens.stream().filter(token -> !isKnown(token)).toList();
         long deadlineNanos =
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
-        spread().spread(handed, deadlineNanos).whenComplete((missing, error) -> {
+        replicator().spread(bootstrapTokens, deadlineNanos).whenComplete((missing, error) -> {
             if (error != null) {
                 log.warn("bootstrap tokens are not yet replicated to all nodes: {}", error.toString());
             }
         });
-        fresh.stream().filter(this::isKnown).forEach(token -> audit.note(takenIn(token, node)));
-        return handed.stream().allMatch(this::isKnown);
+        fresh.stream().filter(this::isKnown).forEach(token -> audit.record(bootstrapEntry(token, node)));
+        return bootstrapTokens.stream().allMatch(this::isKnown);
     }
 
     private boolean isKnown(Token token) {
         return tokens.present().token(token.id()).isPresent();
     }
 
-    private AuditEntry takenIn(Token token, String node) {
+    private AuditEntry bootstrapEntry(Token token, String node) {
         return new AuditEntry(
                 sources.clock().instant(),
                 node,
@@ -144,6 +145,6 @@ final class NodeAccess implements AutoCloseable {
 
     @Override
     public void close() {
-        keeper.close();
+        files.close();
     }
 }

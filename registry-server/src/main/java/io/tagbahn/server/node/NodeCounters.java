@@ -24,9 +24,9 @@ final class NodeCounters {
         return this;
     }
 
-    NodeCounters packets(PacketCipher seal) {
+    NodeCounters packets(PacketCipher cipher) {
         for (PacketCounter counter : PacketCounter.values()) {
-            put("packets.", counter, seal.counted(counter));
+            put("packets.", counter, cipher.counted(counter));
         }
         return this;
     }
@@ -51,15 +51,15 @@ final class NodeCounters {
         counts.put("http.streams-open", (long) stats.streamsOpen());
         counts.put("http.requests", stats.requests());
         counts.put("http.events", stats.events());
-        stats.answers().forEach((status, count) -> counts.put("http.answers." + status, count));
+        stats.responses().forEach((status, count) -> counts.put("http.answers." + status, count));
         stats.closed().forEach((reason, count) -> counts.put("http.closed." + reason, count));
         return this;
     }
 
-    NodeCounters admission(AdmissionController door) {
-        door.counts().all().forEach((name, count) -> counts.put("admission." + name, count));
-        counts.put("admission.waiting-limit", (long) door.readingLimit());
-        counts.put("admission.writes-waiting-limit", (long) door.writingLimit());
+    NodeCounters admission(AdmissionController admission) {
+        admission.counts().all().forEach((name, count) -> counts.put("admission." + name, count));
+        counts.put("admission.waiting-limit", (long) admission.readLimit());
+        counts.put("admission.writes-waiting-limit", (long) admission.writeLimit());
         return this;
     }
 

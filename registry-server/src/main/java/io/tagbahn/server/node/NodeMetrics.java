@@ -45,9 +45,9 @@ final class NodeMetrics {
      */
     record Parts(
             Services services,
-            LocalStore replica,
-            InferenceEngine meaning,
-            AdmissionController door,
+            LocalStore store,
+            InferenceEngine inference,
+            AdmissionController admission,
             CallMeters calls,
             Supplier<RpcServerStats> port,
             Supplier<Optional<MemberPort>> members,
@@ -75,7 +75,7 @@ final class NodeMetrics {
         addCluster();
         addHealth();
         addGossip();
-        addMeaning();
+        addInference();
         addWatches();
         addCalls();
         addPort("clients", () -> Optional.of(parts.port().get()));
@@ -96,7 +96,7 @@ final class NodeMetrics {
                 .get()
                 .map(hub -> hub.figures().toCompletableFuture())
                 .orElseGet(() -> CompletableFuture.completedFuture(WatchStats.NONE))
-                .thenAccept(figures -> watches = figures);
+                .thenAccept(stats -> watches = stats);
         return CompletableFuture.allOf(counted, watched);
     }
 
@@ -128,27 +128,27 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_entries",
                 "Entries (service names and tags) stored on this node.",
-                () -> parts.replica().entryCount());
+                () -> parts.store().entryCount());
         metrics.gauge(
                 "tagbahn_instances",
                 "Instances stored on this node.",
-                () -> parts.replica().instanceCount());
+                () -> parts.store().instanceCount());
         metrics.gauge(
                 "tagbahn_leases",
                 "Leases for which this node is a home.",
-                () -> parts.replica().leaseCount());
+                () -> parts.store().leaseCount());
         metrics.counter(
                 "tagbahn_leases_expired",
                 "Leases that expired on this node.",
-                () -> parts.replica().expiredCount());
+                () -> parts.store().expiredCount());
         metrics.gauge(
                 "tagbahn_leases_held",
                 "1 while self-preservation pauses lease expiry because too many leases lapsed together.",
-                () -> flag(parts.replica().isHolding()));
+                () -> flag(parts.store().isHolding()));
         metrics.gauge(
                 "tagbahn_writes_waiting",
                 "Writes queued for the store.",
-                () -> parts.replica().writesWaiting());
+                () -> parts.store().writesWaiting());
     }
 
     private void addHealth() {
@@ -177,12 +177,12 @@ final class NodeMetrics {
         return parts.health().get().map(HealthChecker::figures).orElse(HealthStats.NONE);
     }
 
-    private void healthGauge(String name, String meaning, ToLongFunction<HealthStats> value) {
-        metrics.gauge(name, meaning, () -> value.applyAsLong(health()));
+    private void healthGauge(String name, String help, ToLongFunction<HealthStats> value) {
+        metrics.gauge(name, help, () -> value.applyAsLong(health()));
     }
 
-    private void healthCounter(String name, String meaning, ToLongFunction<HealthStats> value, String... labels) {
-        metrics.counter(name, meaning, () -> value.applyAsLong(health()), labels);
+    private void healthCounter(String name, String help, ToLongFunction<HealthStats> value, String... labels) {
+        metrics.counter(name, help, () -> value.applyAsLong(health()), labels);
     }
 
     private void addCluster() {
@@ -191,7 +191,7 @@ final class NodeMetrics {
         clusterGauge(
                 "tagbahn_ring_moving",
                 "1 while entries move to new owners after a membership change.",
-                figures -> flag(figures.isFilling()));
+                stats -> flag(stats.isFilling()));
         clusterGauge(
                 "tagbahn_hints_waiting",
                 "Hints (writes for unreachable nodes) waiting for handoff.",
@@ -217,16 +217,16 @@ final class NodeMetrics {
                 ClusterStats::repairedCopies);
     }
 
-    private ClusterStats figures() {
+    private ClusterStats clusterStats() {
         return parts.cluster().get().map(Cluster::figures).orElse(NO_CLUSTER);
     }
 
-    private void clusterGauge(String name, String meaning, Function<ClusterStats, Number> value) {
-        metrics.gauge(name, meaning, () -> value.apply(figures()));
+    private void clusterGauge(String name, String help, Function<ClusterStats, Number> value) {
+        metrics.gauge(name, help, () -> value.apply(clusterStats()));
     }
 
-    private void clusterCounter(String name, String meaning, ToLongFunction<ClusterStats> value, String... labels) {
-        metrics.counter(name, meaning, () -> value.applyAsLong(figures()), labels);
+    private void clusterCounter(String name, String help, ToLongFunction<ClusterStats> value, String... labels) {
+        metrics.counter(name, help, () -> value.applyAsLong(clusterStats()), labels);
     }
 
     private void addGossip() {
@@ -251,36 +251,36 @@ final class NodeMetrics {
         }
     }
 
-    private void addMeaning() {
+    private void addInference() {
         metrics.info(
                 "tagbahn_closure",
                 "The version of the ontology set used for semantic queries.",
                 "version",
-                () -> parts.meaning().closure().version());
+                () -> parts.inference().closure().version());
         metrics.gauge(
                 "tagbahn_ontologies",
                 "Ontologies loaded.",
-                () -> parts.meaning().figures().ontologies());
+                () -> parts.inference().figures().ontologies());
         metrics.counter(
                 "tagbahn_inference_questions",
                 "Semantic queries evaluated against this node's tags, for clients and other nodes.",
-                () -> parts.meaning().figures().questions());
+                () -> parts.inference().figures().questions());
         metrics.counter(
                 "tagbahn_inference_questions_refused",
                 "Semantic queries rejected because the queue was full.",
-                () -> parts.meaning().figures().questionsRefused());
+                () -> parts.inference().figures().questionsRefused());
         metrics.gauge(
                 "tagbahn_inference_questions_waiting",
                 "Semantic queries waiting for a thread.",
-                () -> parts.meaning().figures().questionsWaiting());
+                () -> parts.inference().figures().questionsWaiting());
         metrics.counter(
                 "tagbahn_inference_compilations",
                 "Rebuilds of the tag index after an ontology change.",
-                () -> parts.meaning().figures().compilations());
+                () -> parts.inference().figures().compilations());
         metrics.gauge(
                 "tagbahn_inference_compile_seconds",
                 "Duration of the last index rebuild; 0 before the first.",
-                () -> parts.meaning().figures().compiledNanos() / 1e9);
+                () -> parts.inference().figures().compiledNanos() / 1e9);
     }
 
     private void addWatches() {
@@ -299,7 +299,7 @@ final class NodeMetrics {
             metrics.counter(
                     "tagbahn_signals",
                     "Overload responses, by signal.",
-                    () -> parts.calls().signals(signal) + parts.door().signals(signal),
+                    () -> parts.calls().signals(signal) + parts.admission().signals(signal),
                     "signal",
                     lower(signal));
         }
@@ -308,7 +308,7 @@ final class NodeMetrics {
                 metrics.counter(
                         "tagbahn_admission",
                         "Admission decisions, by decision and criticality.",
-                        () -> parts.door().counts().counted(decision, criticality),
+                        () -> parts.admission().counts().counted(decision, criticality),
                         "decision",
                         lower(decision),
                         "criticality",
@@ -317,9 +317,17 @@ final class NodeMetrics {
         }
         String limit = "Current concurrency limit for calls that wait for other nodes.";
         metrics.gauge(
-                "tagbahn_admission_waiting_limit", limit, () -> parts.door().readingLimit(), "calls", "reads");
+                "tagbahn_admission_waiting_limit",
+                limit,
+                () -> parts.admission().readLimit(),
+                "calls",
+                "reads");
         metrics.gauge(
-                "tagbahn_admission_waiting_limit", limit, () -> parts.door().writingLimit(), "calls", "writes");
+                "tagbahn_admission_waiting_limit",
+                limit,
+                () -> parts.admission().writeLimit(),
+                "calls",
+                "writes");
         for (Unauthorized.Reason reason : Unauthorized.Reason.values()) {
             metrics.counter(
                     "tagbahn_denials",
@@ -390,7 +398,7 @@ final class NodeMetrics {
     private void portCounter(
             String port,
             String name,
-            String meaning,
+            String help,
             Supplier<Optional<RpcServerStats>> stats,
             ToLongFunction<RpcServerStats> count,
             String... labels) {
@@ -398,7 +406,7 @@ final class NodeMetrics {
         all[0] = "port";
         all[1] = port;
         System.arraycopy(labels, 0, all, 2, labels.length);
-        metrics.counter(name, meaning, () -> stats.get().map(count::applyAsLong).orElse(0L), all);
+        metrics.counter(name, help, () -> stats.get().map(count::applyAsLong).orElse(0L), all);
     }
 
     private void addHttp() {
@@ -411,8 +419,8 @@ final class NodeMetrics {
             metrics.counter(
                     "tagbahn_http_responses",
                     "HTTP responses, by status class.",
-                    () -> http().answers().entrySet().stream()
-                            .filter(answer -> answer.getKey() / 100 == first)
+                    () -> http().responses().entrySet().stream()
+                            .filter(response -> response.getKey() / 100 == first)
                             .mapToLong(Map.Entry::getValue)
                             .sum(),
                     "status",

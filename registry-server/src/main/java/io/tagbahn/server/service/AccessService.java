@@ -38,26 +38,26 @@ public final class AccessService {
     private static final Logger log = LoggerFactory.getLogger(AccessService.class);
 
     private static final Duration WRITE_DEADLINE = RequestGuard.WRITE_DEADLINE_DEFAULT;
-    private static final Duration AGAIN = Duration.ofMillis(500);
+    private static final Duration NOT_READY_RETRY = Duration.ofMillis(500);
 
-    private final RequestGuard gate;
+    private final RequestGuard guard;
     private final TokenTable tokens;
-    private final Supplier<TokenReplicator> spread;
+    private final Supplier<TokenReplicator> replicator;
     private final ServiceLimits limits;
     private final InstantSource clock;
     private final RandomGenerator random;
 
     /** @param random a cryptographically strong source for token secrets */
     public AccessService(
-            RequestGuard gate,
+            RequestGuard guard,
             TokenTable tokens,
-            Supplier<TokenReplicator> spread,
+            Supplier<TokenReplicator> replicator,
             ServiceLimits limits,
             InstantSource clock,
             RandomGenerator random) {
-        this.gate = gate;
+        this.guard = guard;
         this.tokens = tokens;
-        this.spread = spread;
+        this.replicator = replicator;
         this.limits = limits;
         this.clock = clock;
         this.random = random;
@@ -69,34 +69,38 @@ public final class AccessService {
      * @return fails with {@link Unauthorized}, or with {@link Overloaded} if the token limit is reached
      */
     public CompletionStage<NewToken> create(TokenRequest request, CallContext context) {
-        Map<String, String> what =
+        Map<String, String> details =
                 new ConcurrentHashMap<>(Map.of("scopes", request.scopes().toString()));
-        request.note().ifPresent(note -> what.put("note", note));
-        request.ttl().ifPresent(ttl -> what.put("ttl", ttl.toString()));
+        request.note().ifPresent(note -> details.put("note", note));
+        request.ttl().ifPresent(ttl -> details.put("ttl", ttl.toString()));
         if (!request.limits().isNone()) {
-            what.put("limited", Permissions.of(request.limits()).strip());
+            details.put("limited", Permissions.of(request.limits()).strip());
         }
-        CompletionStage<NewToken> done = managed(context, (deadlineNanos, caller) -> {
+        CompletionStage<NewToken> done = manageTokens(context, (deadlineNanos, caller) -> {
             for (Scope scope : request.scopes()) {
                 if (!caller.has(scope)) {
                     throw new Unauthorized(caller + " cannot grant a scope that it does not have: " + scope);
                 }
             }
-            Token.Made made;
+            Token.Made created;
             synchronized (random) {
-                made = Token.make(request, caller.id(), clock.instant(), random);
+                created = Token.make(request, caller.id(), clock.instant(), random);
             }
-            what.put("token", made.token().id());
-            log.info("{} created {} with scopes {}", caller, made.token(), request.scopes());
-            return spread.get().spread(List.of(made.token()), deadlineNanos).thenApply(missing -> {
-                List<String> warnings = warnings(request);
-                if (!missing.isEmpty()) {
-                    warnings.add("not yet replicated to " + String.join(", ", missing) + ", which did not respond");
-                }
-                return made.told(warnings);
-            });
+            details.put("token", created.token().id());
+            log.info("{} created {} with scopes {}", caller, created.token(), request.scopes());
+            return replicator
+                    .get()
+                    .spread(List.of(created.token()), deadlineNanos)
+                    .thenApply(missing -> {
+                        List<String> warnings = warnings(request);
+                        if (!missing.isEmpty()) {
+                            warnings.add(
+                                    "not yet replicated to " + String.join(", ", missing) + ", which did not respond");
+                        }
+                        return created.told(warnings);
+                    });
         });
-        return gate.audited("createToken", what, context, done);
+        return guard.audited("createToken", details, context, done);
     }
 
     private static List<String> warnings(TokenRequest request) {
@@ -116,7 +120,7 @@ public final class AccessService {
 
     /** Lists all tokens, sorted by id, without their secrets. */
     public CompletionStage<List<TokenInfo>> list(CallContext context) {
-        return managed(context, (deadlineNanos, caller) -> {
+        return manageTokens(context, (deadlineNanos, caller) -> {
             List<TokenInfo> all = new ArrayList<>();
             long bytes = 0;
             for (Token token : tokens.present().all()) {
@@ -137,29 +141,29 @@ public final class AccessService {
      * @return the nodes that have not received the revocation yet; fails with {@link NotFound}
      */
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
-        CompletionStage<List<String>> done = managed(context, (deadlineNanos, caller) -> {
+        CompletionStage<List<String>> done = manageTokens(context, (deadlineNanos, caller) -> {
             Token known = tokens.present().token(id).orElseThrow(() -> new NotFound("no token has this id"));
             if (known.info().revoked().isPresent()) {
                 return CompletableFuture.completedFuture(List.of());
             }
             Instant now = clock.instant();
             log.info("{} revoked {}", caller, known);
-            return spread.get().spread(List.of(known.revokedAt(now)), deadlineNanos);
+            return replicator.get().spread(List.of(known.revokedAt(now)), deadlineNanos);
         });
-        return gate.audited("revokeToken", Map.of("token", shown(id)), context, done);
+        return guard.audited("revokeToken", Map.of("token", redact(id)), context, done);
     }
 
-    private <T> CompletionStage<T> managed(CallContext context, RequestGuard.CallBy<T> call) {
-        return gate.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
-            if (!spread.get().isReady()) {
-                throw new NotReady("node is still loading the cluster's tokens", Optional.of(AGAIN));
+    private <T> CompletionStage<T> manageTokens(CallContext context, RequestGuard.AuthenticatedCall<T> call) {
+        return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
+            if (!replicator.get().isReady()) {
+                throw new NotReady("node is still loading the cluster's tokens", Optional.of(NOT_READY_RETRY));
             }
             return call.start(deadlineNanos, caller);
         });
     }
 
     /** Hides a malformed id from the audit log, because it may be a secret passed by mistake. */
-    private static String shown(String id) {
+    private static String redact(String id) {
         return Token.isId(id) ? id : "(no id)";
     }
 }

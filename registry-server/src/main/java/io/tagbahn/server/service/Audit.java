@@ -9,5 +9,5 @@ public interface Audit {
     Audit NONE = entry -> {};
 
     /** Appends an entry, preserving call order. Does not block. */
-    void note(AuditEntry entry);
+    void record(AuditEntry entry);
 }

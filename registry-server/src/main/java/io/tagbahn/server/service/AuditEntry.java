@@ -71,7 +71,7 @@ public record AuditEntry(
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(part -> fields.put(part.getKey(), part.getValue()));
         fields.put("outcome", outcome);
-        error.ifPresent(told -> fields.put("error", told));
+        error.ifPresent(message -> fields.put("error", message));
         StringBuilder json = new StringBuilder("{");
         fields.forEach((name, value) -> {
             json.append(json.length() == 1 ? "" : ",");

@@ -22,13 +22,13 @@ import java.util.TreeMap;
  */
 record CatalogToken(CatalogReader.Position position, Optional<String> after) {
 
-    private static final int FORM = 1;
+    private static final int FORMAT_VERSION = 1;
     private static final int NODES_MAX = 10_000;
 
-    String text() {
+    String encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(FORM);
+            out.writeByte(FORMAT_VERSION);
             out.writeLong(position.layout());
             out.writeInt(position.nodes().size());
             for (Map.Entry<String, LogPosition> node : position.nodes().entrySet()) {
@@ -50,7 +50,7 @@ record CatalogToken(CatalogReader.Position position, Optional<String> after) {
     static Optional<CatalogToken> parse(String text) {
         try (DataInputStream in = new DataInputStream(
                 new ByteArrayInputStream(Base64.getUrlDecoder().decode(text)))) {
-            if (in.readByte() != FORM) {
+            if (in.readByte() != FORMAT_VERSION) {
                 return Optional.empty();
             }
             long layout = in.readLong();

@@ -27,24 +27,24 @@ final class Compression {
     }
 
     /** @throws InvalidArgument for field {@code document} if it is not valid gzip or exceeds the limit */
-    static byte[] unpacked(ByteBuffer document, Optional<String> encoding, int bytesMax) {
+    static byte[] decompress(ByteBuffer document, Optional<String> encoding, int bytesMax) {
         byte[] bytes = new byte[document.remaining()];
         document.duplicate().get(bytes);
         if (encoding.isEmpty()) {
             return bytes;
         }
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            byte[] unpacked = in.readNBytes(bytesMax);
-            if (unpacked.length == bytesMax && in.read() >= 0) {
+            byte[] decompressed = in.readNBytes(bytesMax);
+            if (decompressed.length == bytesMax && in.read() >= 0) {
                 throw new InvalidArgument("document", "must be at most " + bytesMax + " bytes after decompression");
             }
-            return unpacked;
+            return decompressed;
         } catch (IOException e) {
             throw new InvalidArgument("document", "is not valid gzip: " + e.getMessage());
         }
     }
 
-    static byte[] packed(byte[] document) {
+    static byte[] compress(byte[] document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(document.length / 4 + 64);
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(document);

@@ -43,16 +43,16 @@ public final class DiscoveryService {
     static final int HIDDEN_PER_PAGE_MAX = 10_000;
 
     /** The minimum batch fetched from other nodes for a limited token, however small the page. */
-    private static final int ENTRIES_SIFTED_MIN = 1_000;
+    private static final int FILTERED_BATCH_MIN = 1_000;
 
-    private final RequestGuard gate;
-    private final LocalStore replica;
+    private final RequestGuard guard;
+    private final LocalStore store;
     private final Supplier<Cluster> cluster;
     private final ServiceLimits limits;
 
-    public DiscoveryService(RequestGuard gate, LocalStore replica, Supplier<Cluster> cluster, ServiceLimits limits) {
-        this.gate = gate;
-        this.replica = replica;
+    public DiscoveryService(RequestGuard guard, LocalStore store, Supplier<Cluster> cluster, ServiceLimits limits) {
+        this.guard = guard;
+        this.store = store;
         this.cluster = cluster;
         this.limits = limits;
     }
@@ -63,7 +63,7 @@ public final class DiscoveryService {
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
-        return gate.read(context, Permissions.readName(serviceName), deadlineNanos -> {
+        return guard.read(context, Permissions.readName(serviceName), deadlineNanos -> {
             String name = new ServiceName(serviceName).value();
             if (!cluster.get().isAlone()) {
                 return cluster.get()
@@ -71,8 +71,8 @@ public final class DiscoveryService {
                         .thenApply(found -> peers(name, found.peers().get(0), found.degraded(), found.answered()));
             }
             List<InstanceView> peers = new ArrayList<>(1);
-            replica.forEachPeer(name, peers::add);
-            return answer(peers(name, peers, replica.isHolding(), true));
+            store.forEachPeer(name, peers::add);
+            return completed(peers(name, peers, store.isHolding(), true));
         });
     }
 
@@ -88,12 +88,14 @@ public final class DiscoveryService {
                     Optional.empty());
         }
         if (peers.isEmpty()) {
-            throw answered && !degraded ? new NoPeersAvailable("no live instance of " + name, name) : ownersSilent();
+            throw answered && !degraded
+                    ? new NoPeersAvailable("no live instance of " + name, name)
+                    : ownersUnreachable();
         }
         return new DiscoverResult(peers, degraded);
     }
 
-    private static NotReady ownersSilent() {
+    private static NotReady ownersUnreachable() {
         return new NotReady("no owner of the entry is reachable", Optional.of(RequestGuard.NOT_READY_RETRY));
     }
 
@@ -104,17 +106,17 @@ public final class DiscoveryService {
      *     malformed
      */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, CallContext context) {
-        return gate.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
+        return guard.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
                         "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
-            return cluster.get().isAlone() ? answer(foundHere(tags)) : foundAnywhere(tags, deadlineNanos);
+            return cluster.get().isAlone() ? completed(lookUpLocally(tags)) : lookUpInCluster(tags, deadlineNanos);
         });
     }
 
-    private PeersByTag foundHere(List<String> tags) {
+    private PeersByTag lookUpLocally(List<String> tags) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
         for (int i = 0; i < tags.size(); i++) {
@@ -123,30 +125,30 @@ public final class DiscoveryService {
                 put(found, tag, peers(i, tag, size), size);
             }
         }
-        return checked(found, tags, size, replica.isHolding(), true);
+        return checked(found, tags, size, store.isHolding(), true);
     }
 
-    private CompletionStage<PeersByTag> foundAnywhere(List<String> tags, long deadlineNanos) {
+    private CompletionStage<PeersByTag> lookUpInCluster(List<String> tags, long deadlineNanos) {
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             // Stored entries are canonical, so a tag that equals one needs no parsing.
-            entries.add(replica.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
+            entries.add(store.hasEntry(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
-        return cluster.get().find(entries, deadlineNanos).thenApply(answer -> {
+        return cluster.get().find(entries, deadlineNanos).thenApply(lookup -> {
             ResponseSize size = new ResponseSize(limits.answerBytesMax());
             Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
             for (int i = 0; i < tags.size(); i++) {
                 String tag = tags.get(i);
                 if (!found.containsKey(tag)) {
-                    List<InstanceView> peers = answer.peers().get(i);
+                    List<InstanceView> peers = lookup.peers().get(i);
                     for (InstanceView peer : peers) {
                         size.add(peer.encodedBytesMax());
                     }
                     put(found, tag, peers, size);
                 }
             }
-            return checked(found, tags, size, answer.degraded(), answer.answered());
+            return checked(found, tags, size, lookup.degraded(), lookup.answered());
         });
     }
 
@@ -174,7 +176,7 @@ public final class DiscoveryService {
         if (found.isEmpty()) {
             throw answered && !degraded
                     ? new NoPeersAvailable("no live instance under any of the tags", tags.get(0))
-                    : ownersSilent();
+                    : ownersUnreachable();
         }
         return new PeersByTag(found, degraded);
     }
@@ -188,10 +190,10 @@ public final class DiscoveryService {
             }
         };
         // Fast path: stored entries are canonical, so a tag that equals one needs no parsing.
-        if (!replica.forEachPeer(tag, collector)) {
+        if (!store.forEachPeer(tag, collector)) {
             String entry = canonical(() -> "serviceTags[" + index + "]", tag);
             if (!entry.equals(tag)) {
-                replica.forEachPeer(entry, collector);
+                store.forEachPeer(entry, collector);
             }
         }
         return peers;
@@ -210,32 +212,34 @@ public final class DiscoveryService {
      * that it may read, so a page may be short or empty without being the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
-        return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
-            int limit = query.limit().orElse(limits.namesPerPageMax());
-            if (limit < 1 || limit > limits.namesPerPageMax()) {
-                throw new InvalidArgument(
-                        "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + limit);
-            }
-            if (query.prefix().length() > Tag.BYTES_MAX) {
-                throw new InvalidArgument("prefix", "must be at most " + Tag.BYTES_MAX + " bytes of UTF-8");
-            }
-            Optional<String> after = query.cursor()
-                    .filter(text -> !text.isEmpty())
-                    .map(text -> NamesCursor.parse(text).after());
-            // Reserve space for the next cursor, which is one entry in base64.
-            PageBuilder page = new PageBuilder(
-                    limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> gate.mayRead(caller, entry));
-            if (cluster.get().isAlone()) {
-                replica.visitEntries(query.prefix(), after, page);
-                return answer(page.end(false, replica.isHolding()));
-            }
-            int batch = caller.isUnlimited() ? limit : Math.max(limit, ENTRIES_SIFTED_MIN);
-            return filled(page, after, false, from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
-        });
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    int limit = query.limit().orElse(limits.namesPerPageMax());
+                    if (limit < 1 || limit > limits.namesPerPageMax()) {
+                        throw new InvalidArgument(
+                                "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + limit);
+                    }
+                    if (query.prefix().length() > Tag.BYTES_MAX) {
+                        throw new InvalidArgument("prefix", "must be at most " + Tag.BYTES_MAX + " bytes of UTF-8");
+                    }
+                    Optional<String> after = query.cursor()
+                            .filter(text -> !text.isEmpty())
+                            .map(text -> NamesCursor.parse(text).after());
+                    // Reserve space for the next cursor, which is one entry in base64.
+                    PageBuilder page = new PageBuilder(
+                            limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> guard.mayRead(caller, entry));
+                    if (cluster.get().isAlone()) {
+                        store.visitEntries(query.prefix(), after, page);
+                        return completed(page.build(false, store.isHolding()));
+                    }
+                    int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
+                    return fillPage(
+                            page, after, false, from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
+                });
     }
 
     /** Reads past hidden entries, so that the page's cursor names an entry that the caller may see. */
-    private static CompletionStage<NamesPage> filled(
+    private static CompletionStage<NamesPage> fillPage(
             PageBuilder page,
             Optional<String> after,
             boolean degradedSoFar,
@@ -248,13 +252,13 @@ public final class DiscoveryService {
                 }
             }
             boolean degraded = degradedSoFar || found.degraded();
-            return found.more() && !read.isEmpty() && page.awaitsItsFirst()
-                    ? filled(page, Optional.of(read.get(read.size() - 1)), degraded, entries)
-                    : answer(page.end(found.more(), degraded));
+            return found.more() && !read.isEmpty() && page.needsFirstEntry()
+                    ? fillPage(page, Optional.of(read.get(read.size() - 1)), degraded, entries)
+                    : completed(page.build(found.more(), degraded));
         });
     }
 
-    private static <T> CompletionStage<T> answer(T value) {
+    private static <T> CompletionStage<T> completed(T value) {
         return CompletableFuture.completedFuture(value);
     }
 }

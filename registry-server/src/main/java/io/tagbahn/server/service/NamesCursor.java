@@ -14,31 +14,32 @@ import java.util.Base64;
  */
 record NamesCursor(String after) {
 
-    private static final String FORM = "1.";
-    private static final int CHARS_MAX = FORM.length() + (Tag.BYTES_MAX + 2) / 3 * 4;
+    private static final String VERSION_PREFIX = "1.";
+    private static final int CHARS_MAX = VERSION_PREFIX.length() + (Tag.BYTES_MAX + 2) / 3 * 4;
 
     /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
     static NamesCursor parse(String text) {
-        if (text.startsWith(FORM) && text.length() <= CHARS_MAX) {
+        if (text.startsWith(VERSION_PREFIX) && text.length() <= CHARS_MAX) {
             try {
-                byte[] bytes = Base64.getUrlDecoder().decode(text.substring(FORM.length()));
+                byte[] bytes = Base64.getUrlDecoder().decode(text.substring(VERSION_PREFIX.length()));
                 return new NamesCursor(StandardCharsets.UTF_8
                         .newDecoder()
                         .decode(ByteBuffer.wrap(bytes))
                         .toString());
             } catch (IllegalArgumentException | CharacterCodingException e) {
-                throw unknown();
+                throw malformed();
             }
         }
-        throw unknown();
+        throw malformed();
     }
 
-    private static InvalidArgument unknown() {
+    private static InvalidArgument malformed() {
         return new InvalidArgument("cursor", "must be the nextCursor of a previous page");
     }
 
     /** Encodes the cursor for clients. */
-    String text() {
-        return FORM + Base64.getUrlEncoder().withoutPadding().encodeToString(after.getBytes(StandardCharsets.UTF_8));
+    String encode() {
+        return VERSION_PREFIX
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(after.getBytes(StandardCharsets.UTF_8));
     }
 }

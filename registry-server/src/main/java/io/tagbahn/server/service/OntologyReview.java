@@ -47,7 +47,7 @@ final class OntologyReview {
     }
 
     /** @param withEffect true to also compute which tags gain or lose matches */
-    CompletionStage<Review> look(boolean withEffect) {
+    CompletionStage<Review> review(boolean withEffect) {
         return pages(Optional.empty(), withEffect).handle((done, error) -> {
             if (error != null) {
                 log.info("cannot check the ontology against the registered tags: {}", error.toString());
@@ -61,7 +61,7 @@ final class OntologyReview {
         return cluster.list("", after, PAGE_ENTRIES, deadlineNanos)
                 .thenCompose(page -> repository
                         .submit(() -> {
-                            look(page, withEffect);
+                            review(page, withEffect);
                             return page;
                         })
                         .thenCompose(seen -> seen.more() && !seen.entries().isEmpty()
@@ -72,7 +72,7 @@ final class OntologyReview {
                                 : CompletableFuture.completedFuture(null)));
     }
 
-    private void look(EntryPage page, boolean withEffect) {
+    private void review(EntryPage page, boolean withEffect) {
         degraded |= page.degraded();
         List<Tag> tags = new ArrayList<>(page.entries().size());
         Closure after = draft.after();

@@ -51,7 +51,7 @@ public final class OntologyService {
     /** The maximum number of warnings in a receipt. */
     static final int WARNINGS_MAX = 100;
 
-    private final RequestGuard gate;
+    private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
     private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
@@ -61,19 +61,19 @@ public final class OntologyService {
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
     public OntologyService(
-            RequestGuard gate,
+            RequestGuard guard,
             Supplier<Cluster> cluster,
             Supplier<OntologyReplicator> replicator,
             ServiceLimits limits,
             InstantSource clock) {
-        this.gate = gate;
+        this.guard = guard;
         this.cluster = cluster;
         this.replicator = replicator;
         this.limits = limits;
         this.clock = clock;
     }
 
-    private OntologyRepository shelf() {
+    private OntologyRepository repository() {
         if (!replicator.get().isReady()) {
             throw new NotReady("node is still loading its ontologies", Optional.of(NOT_READY_RETRY));
         }
@@ -87,10 +87,10 @@ public final class OntologyService {
      */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
         CompletionStage<OntologyReceipt> done =
-                gate.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+                guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     Compression.check(put.contentEncoding());
                     RdfFormat format = RdfFormat.ofMediaType(put.mediaType());
-                    OntologyRepository shelf = shelf();
+                    OntologyRepository repository = repository();
                     if (!drafts.tryAcquire()) {
                         throw new Overloaded(
                                 "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX
@@ -99,14 +99,14 @@ public final class OntologyService {
                                 Optional.of(DRAFTS_RETRY));
                     }
                     long version = nextVersion(put.iri());
-                    return ended(() -> put(put, format, shelf, version, deadlineNanos), () -> {
+                    return withCleanup(() -> put(put, format, repository, version, deadlineNanos), () -> {
                         changing.remove(put.iri(), version);
                         drafts.release();
                     });
                 });
         return put.dryRun()
                 ? done
-                : gate.audited(
+                : guard.audited(
                         "putOntology",
                         Map.of(
                                 "ontology",
@@ -118,32 +118,34 @@ public final class OntologyService {
     }
 
     /** Starts a change and runs the cleanup after it completes, fails or throws. */
-    private static <T> CompletionStage<T> ended(Supplier<CompletionStage<T>> change, Runnable end) {
+    private static <T> CompletionStage<T> withCleanup(Supplier<CompletionStage<T>> change, Runnable cleanup) {
         CompletionStage<T> done;
         try {
             done = change.get();
         } catch (RuntimeException | Error e) {
-            end.run();
+            cleanup.run();
             throw e;
         }
-        return done.whenComplete((result, error) -> end.run());
+        return done.whenComplete((result, error) -> cleanup.run());
     }
 
     private CompletionStage<OntologyReceipt> put(
-            OntologyPut put, RdfFormat format, OntologyRepository shelf, long version, long deadlineNanos) {
-        int bytesMax = shelf.terms().document().bytesMax();
-        return shelf.draft(put.iri(), format, () -> {
-                    gate.checkTime(deadlineNanos);
-                    return Compression.unpacked(put.document(), put.contentEncoding(), bytesMax);
+            OntologyPut put, RdfFormat format, OntologyRepository repository, long version, long deadlineNanos) {
+        int bytesMax = repository.terms().document().bytesMax();
+        return repository
+                .draft(put.iri(), format, () -> {
+                    guard.checkDeadline(deadlineNanos);
+                    return Compression.decompress(put.document(), put.contentEncoding(), bytesMax);
                 })
-                .thenCompose(draft -> new OntologyReview(cluster.get(), shelf, draft, deadlineNanos)
-                        .look(put.dryRun())
+                .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, deadlineNanos)
+                        .review(put.dryRun())
                         .thenCompose(review ->
-                                put.dryRun() ? dry(draft, review) : inForce(version, draft, review, deadlineNanos)));
+                                put.dryRun() ? dryRun(draft, review) : apply(version, draft, review, deadlineNanos)));
     }
 
-    private CompletionStage<OntologyReceipt> dry(OntologyDraft draft, OntologyReview.Review review) {
-        long version = shelf().present()
+    private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
+        long version = repository()
+                .present()
                 .head(draft.ontology().iri().value())
                 .map(OntologyHead::version)
                 .orElse(0L);
@@ -151,7 +153,7 @@ public final class OntologyService {
                 receipt(draft.ontology(), version, review.warnings(), Optional.of(review.effect())));
     }
 
-    private CompletionStage<OntologyReceipt> inForce(
+    private CompletionStage<OntologyReceipt> apply(
             long version, OntologyDraft draft, OntologyReview.Review review, long deadlineNanos) {
         OntologyHead head = new OntologyHead(
                 draft.ontology().iri().value(),
@@ -159,13 +161,13 @@ public final class OntologyService {
                 draft.ontology().contentHash(),
                 draft.format().mediaType(),
                 draft.document().length);
-        Runnable admission = () -> gate.checkTime(deadlineNanos);
+        Runnable admission = () -> guard.checkDeadline(deadlineNanos);
         return replicator
                 .get()
                 .spread(head, draft.document(), admission, deadlineNanos)
                 .thenApply(missing -> {
                     List<String> warnings = new ArrayList<>(review.warnings());
-                    if (!shelf().present().head(head.iri()).equals(Optional.of(head))) {
+                    if (!repository().present().head(head.iri()).equals(Optional.of(head))) {
                         warnings.add("not in effect: superseded by a later change");
                     }
                     if (!missing.isEmpty()) {
@@ -182,19 +184,22 @@ public final class OntologyService {
      * nodes.
      */
     private long nextVersion(Iri iri) {
-        long known =
-                shelf().present().head(iri.value()).map(OntologyHead::version).orElse(0L);
+        long known = repository()
+                .present()
+                .head(iri.value())
+                .map(OntologyHead::version)
+                .orElse(0L);
         return changing.merge(iri, Math.max(known + 1, clock.millis()), (last, least) -> Math.max(last + 1, least));
     }
 
     private static OntologyReceipt receipt(
             Ontology ontology, long version, List<String> warnings, Optional<OntologyEffect> effect) {
-        List<String> told = warnings;
+        List<String> reported = warnings;
         if (warnings.size() > WARNINGS_MAX) {
-            told = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
-            told.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
+            reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
+            reported.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
         }
-        return new OntologyReceipt(info(ontology, version), told, effect);
+        return new OntologyReceipt(info(ontology, version), reported, effect);
     }
 
     private static OntologyInfo info(Ontology ontology, long version) {
@@ -218,32 +223,33 @@ public final class OntologyService {
      */
     public CompletionStage<Void> remove(Iri iri, CallContext context) {
         CompletionStage<Void> done =
-                gate.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+                guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     head(iri);
                     long version = nextVersion(iri);
-                    return ended(
+                    return withCleanup(
                             () -> replicator
                                     .get()
                                     .spread(
                                             OntologyHead.removed(iri.value(), version),
                                             new byte[0],
-                                            () -> gate.checkTime(deadlineNanos),
+                                            () -> guard.checkDeadline(deadlineNanos),
                                             deadlineNanos)
                                     .thenAccept(missing -> {}),
                             () -> changing.remove(iri, version));
                 });
-        return gate.audited("removeOntology", Map.of("ontology", iri.value()), context, done);
+        return guard.audited("removeOntology", Map.of("ontology", iri.value()), context, done);
     }
 
     private OntologyHead head(Iri iri) {
-        return shelf().present()
+        return repository()
+                .present()
                 .head(iri.value())
                 .filter(head -> !head.isRemoved())
                 .orElseThrow(() -> new NotFound("ontology not found: " + iri.value()));
     }
 
     /** A document and its content encoding. */
-    public record Packed(OntologyDocument document, Optional<String> contentEncoding) {}
+    public record EncodedDocument(OntologyDocument document, Optional<String> contentEncoding) {}
 
     /**
      * Returns an ontology's document as it was uploaded.
@@ -251,12 +257,12 @@ public final class OntologyService {
      * @param gzip true if the caller accepts gzip
      * @return fails with {@link NotFound}, or with {@link Overloaded} if the document exceeds the response size limit
      */
-    public CompletionStage<Packed> get(Iri iri, boolean gzip, CallContext context) {
-        return gate.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+    public CompletionStage<EncodedDocument> get(Iri iri, boolean gzip, CallContext context) {
+        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
             OntologyHead head = head(iri);
-            OntologyInfo info = info(shelf().present(), head);
-            return shelf().document(head).thenApply(document -> {
-                byte[] sent = gzip ? Compression.packed(document) : document;
+            OntologyInfo info = info(repository().present(), head);
+            return repository().document(head).thenApply(document -> {
+                byte[] sent = gzip ? Compression.compress(document) : document;
                 if (sent.length > limits.answerBytesMax()) {
                     throw new Overloaded(
                             "document of " + sent.length + " bytes exceeds the response limit of "
@@ -265,7 +271,7 @@ public final class OntologyService {
                             Signal.STOP,
                             Optional.empty());
                 }
-                return new Packed(
+                return new EncodedDocument(
                         new OntologyDocument(info, sent, head.mediaType()),
                         gzip ? Optional.of(Compression.GZIP) : Optional.empty());
             });
@@ -274,8 +280,8 @@ public final class OntologyService {
 
     /** Lists all ontologies, sorted by IRI. */
     public CompletionStage<List<OntologyInfo>> list(CallContext context) {
-        return gate.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
-            OntologySet set = shelf().present();
+        return guard.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
+            OntologySet set = repository().present();
             return CompletableFuture.completedFuture(
                     set.present().stream().map(head -> info(set, head)).toList());
         });

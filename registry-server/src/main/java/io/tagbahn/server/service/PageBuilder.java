@@ -44,13 +44,13 @@ final class PageBuilder implements Predicate<String> {
     }
 
     /** Returns true if all entries so far were hidden and the page accepts more. */
-    boolean awaitsItsFirst() {
+    boolean needsFirstEntry() {
         return names.isEmpty() && !more;
     }
 
-    NamesPage end(boolean moreElsewhere, boolean degraded) {
+    NamesPage build(boolean moreElsewhere, boolean degraded) {
         Optional<String> next =
-                more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).text()) : Optional.empty();
+                more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).encode()) : Optional.empty();
         return new NamesPage(names, next, degraded);
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param instance the instance, with its self-reported status
  * @param tags sorted, without the service name
  * @param lease the lease duration
- * @param left the remaining lease time when the record was read
+ * @param remaining the remaining lease time when the record was read
  * @param operatorStatus the status override, if any
  * @param operatorReason the reason given for the override, if any
  * @param failing why the health check fails; empty if it passes or there is no check
@@ -26,7 +26,7 @@ public record RegistrationView(
         List<String> tags,
         long generation,
         Duration lease,
-        Duration left,
+        Duration remaining,
         Optional<InstanceStatus> operatorStatus,
         Optional<String> operatorReason,
         Optional<String> failing) {
@@ -38,7 +38,7 @@ public record RegistrationView(
     /** @param mayRead selects the tags to include */
     static RegistrationView of(Change.RecordCopy record, Predicate<String> mayRead) {
         String name = record.instance().serviceName().value();
-        boolean said = record.word().status() != InstanceStatus.UP;
+        boolean overridden = record.word().status() != InstanceStatus.UP;
         return new RegistrationView(
                 record.instance(),
                 record.entries().stream()
@@ -47,14 +47,15 @@ public record RegistrationView(
                 record.generation(),
                 Duration.ofMillis(record.leaseMillis()),
                 Duration.ofMillis(record.leftMillis()),
-                said ? Optional.of(record.word().status()) : Optional.empty(),
-                said ? Optional.of(record.word().reason()).filter(reason -> !reason.isEmpty()) : Optional.empty(),
+                overridden ? Optional.of(record.word().status()) : Optional.empty(),
+                overridden ? Optional.of(record.word().reason()).filter(reason -> !reason.isEmpty()) : Optional.empty(),
                 Optional.of(record.verdict()).filter(HealthVerdict::failing).map(HealthVerdict::reason));
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
     public RegistrationView withTags(List<String> equal) {
-        return new RegistrationView(instance, equal, generation, lease, left, operatorStatus, operatorReason, failing);
+        return new RegistrationView(
+                instance, equal, generation, lease, remaining, operatorStatus, operatorReason, failing);
     }
 
     /**

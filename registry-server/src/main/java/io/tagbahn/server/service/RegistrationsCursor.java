@@ -12,41 +12,42 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** The cursor of a registration listing. It is self-contained, so any node can resume the listing. */
-record RegistrationsCursor(ScanCursor place) {
+record RegistrationsCursor(ScanCursor position) {
 
-    private static final String FORM = "1.";
-    private static final int CHARS_MAX = FORM.length() + (InstanceId.BYTES_MAX + 16) * 4 / 3;
+    private static final String VERSION_PREFIX = "1.";
+    private static final int CHARS_MAX = VERSION_PREFIX.length() + (InstanceId.BYTES_MAX + 16) * 4 / 3;
 
     /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
     static RegistrationsCursor parse(String text) {
-        if (!text.startsWith(FORM) || text.length() > CHARS_MAX) {
-            throw unknown();
+        if (!text.startsWith(VERSION_PREFIX) || text.length() > CHARS_MAX) {
+            throw malformed();
         }
         try {
-            byte[] bytes = Base64.getUrlDecoder().decode(text.substring(FORM.length()));
-            String place = StandardCharsets.UTF_8
+            byte[] bytes = Base64.getUrlDecoder().decode(text.substring(VERSION_PREFIX.length()));
+            String position = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
-            int end = place.indexOf(' ');
-            int bucket = Integer.parseInt(end < 0 ? place : place.substring(0, end));
+            int end = position.indexOf(' ');
+            int bucket = Integer.parseInt(end < 0 ? position : position.substring(0, end));
             if (bucket < 0 || bucket >= Buckets.COUNT) {
-                throw unknown();
+                throw malformed();
             }
             return new RegistrationsCursor(new ScanCursor(
-                    bucket, end < 0 ? Optional.empty() : Optional.of(new InstanceId(place.substring(end + 1)))));
+                    bucket, end < 0 ? Optional.empty() : Optional.of(new InstanceId(position.substring(end + 1)))));
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            throw unknown();
+            throw malformed();
         }
     }
 
-    private static InvalidArgument unknown() {
+    private static InvalidArgument malformed() {
         return new InvalidArgument("cursor", "must be the nextCursor of a previous page");
     }
 
     /** Encodes the cursor for clients. */
-    String text() {
-        String text = place.bucket() + place.after().map(id -> " " + id).orElse("");
-        return FORM + Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    String encode() {
+        String text = position.bucket() + position.after().map(id -> " " + id).orElse("");
+        return VERSION_PREFIX
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -27,11 +27,11 @@ public final class RegistrationsService {
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
 
-    private final RequestGuard gate;
+    private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
 
-    public RegistrationsService(RequestGuard gate, Supplier<Cluster> cluster) {
-        this.gate = gate;
+    public RegistrationsService(RequestGuard guard, Supplier<Cluster> cluster) {
+        this.guard = guard;
         this.cluster = cluster;
     }
 
@@ -45,48 +45,50 @@ public final class RegistrationsService {
      */
     public CompletionStage<RegistrationsPage> registrations(
             Optional<String> cursor, OptionalInt limit, CallContext context) {
-        return gate.admitted(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
-            int most = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
-            if (most < 1 || most > REGISTRATIONS_PER_PAGE_MAX) {
-                throw new InvalidArgument(
-                        "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + most);
-            }
-            ScanCursor from =
-                    cursor.map(text -> RegistrationsCursor.parse(text).place()).orElse(ScanCursor.START);
-            return page(caller, from, most, most, false, deadlineNanos);
-        });
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
+                    if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
+                        throw new InvalidArgument(
+                                "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
+                    }
+                    ScanCursor from = cursor.map(
+                                    text -> RegistrationsCursor.parse(text).position())
+                            .orElse(ScanCursor.START);
+                    return page(caller, from, pageSize, pageSize, false, deadlineNanos);
+                });
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
     private CompletionStage<RegistrationsPage> page(
-            Principal caller, ScanCursor from, int most, int read, boolean degradedSoFar, long deadlineNanos) {
-        return cluster.get().records(from, read, deadlineNanos).thenCompose(found -> {
+            Principal caller, ScanCursor from, int pageSize, int batchSize, boolean degradedSoFar, long deadlineNanos) {
+        return cluster.get().records(from, batchSize, deadlineNanos).thenCompose(found -> {
             boolean degraded = degradedSoFar || found.degraded();
-            List<Change.RecordCopy> seen = found.records().stream()
+            List<Change.RecordCopy> visible = found.records().stream()
                     .filter(record -> maySee(caller, record))
                     .toList();
-            List<Change.RecordCopy> told = seen.subList(0, Math.min(most, seen.size()));
+            List<Change.RecordCopy> returned = visible.subList(0, Math.min(pageSize, visible.size()));
             Optional<ScanCursor> next = found.next();
-            if (!caller.isUnlimited() && (next.isPresent() || seen.size() > most)) {
-                if (told.isEmpty()
-                        && (read < REGISTRATIONS_PER_PAGE_MAX
+            if (!caller.isUnlimited() && (next.isPresent() || visible.size() > pageSize)) {
+                if (returned.isEmpty()
+                        && (batchSize < REGISTRATIONS_PER_PAGE_MAX
                                 || next.orElseThrow().bucket() == from.bucket())) {
-                    int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * read);
-                    return page(caller, next.orElseThrow(), most, more, degraded, deadlineNanos);
+                    int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * batchSize);
+                    return page(caller, next.orElseThrow(), pageSize, more, degraded, deadlineNanos);
                 }
                 next = Optional.of(
-                        told.isEmpty()
+                        returned.isEmpty()
                                 ? new ScanCursor(next.orElseThrow().bucket(), Optional.empty())
-                                : behind(told.get(told.size() - 1).id()));
+                                : cursorAfter(returned.get(returned.size() - 1).id()));
             }
             return CompletableFuture.completedFuture(new RegistrationsPage(
-                    told.stream().map(record -> shownTo(caller, record)).toList(),
-                    next.map(place -> new RegistrationsCursor(place).text()),
+                    returned.stream().map(record -> viewFor(caller, record)).toList(),
+                    next.map(place -> new RegistrationsCursor(place).encode()),
                     degraded));
         });
     }
 
-    private static ScanCursor behind(InstanceId id) {
+    private static ScanCursor cursorAfter(InstanceId id) {
         return new ScanCursor(Buckets.of(id), Optional.of(id));
     }
 
@@ -96,23 +98,23 @@ public final class RegistrationsService {
      * @return fails with {@link NotFound}
      */
     public CompletionStage<RegistrationView> registration(InstanceId id, CallContext context) {
-        return gate.admitted(
+        return guard.admitted(
                 context,
                 Permissions.READ,
                 RequestGuard.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> cluster.get()
                         .record(id, deadlineNanos)
                         .thenApply(record -> record.filter(found -> maySee(caller, found))
-                                .map(seen -> shownTo(caller, seen))
+                                .map(visible -> viewFor(caller, visible))
                                 .orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
     }
 
-    private RegistrationView shownTo(Principal caller, Change.RecordCopy record) {
-        return RegistrationView.of(record, tag -> gate.mayRead(caller, tag));
+    private RegistrationView viewFor(Principal caller, Change.RecordCopy record) {
+        return RegistrationView.of(record, tag -> guard.mayRead(caller, tag));
     }
 
     /** An instance is visible if the caller may read its service name or one of its tags. */
     private boolean maySee(Principal caller, Change.RecordCopy record) {
-        return caller.isUnlimited() || record.entries().stream().anyMatch(entry -> gate.mayRead(caller, entry));
+        return caller.isUnlimited() || record.entries().stream().anyMatch(entry -> guard.mayRead(caller, entry));
     }
 }

@@ -56,36 +56,36 @@ public final class RegistryService {
     static final int WARNINGS_MAX = 100;
 
     /** The maximum number of tags per registration that are checked against the ontologies. */
-    static final int TAGS_LOOKED_AT_MAX = 1_000;
+    static final int TAGS_CHECKED_MAX = 1_000;
 
     static final int REASON_BYTES_MAX = 1024;
 
     private static final int WITHHELD = -1;
 
-    private final LocalStore replica;
+    private final LocalStore store;
     private final Supplier<Cluster> cluster;
     private final Supplier<Closure> closures;
     private final NodeInfo node;
     private final ServiceLimits limits;
     private final LongSupplier ticker;
-    private final RequestGuard gate;
-    private final AtomicLong operatorWords = new AtomicLong();
+    private final RequestGuard guard;
+    private final AtomicLong statusOverrideCount = new AtomicLong();
 
     public RegistryService(
-            RequestGuard gate,
-            LocalStore replica,
+            RequestGuard guard,
+            LocalStore store,
             Supplier<Cluster> cluster,
             Supplier<Closure> closures,
             NodeInfo node,
             ServiceLimits limits,
             LongSupplier ticker) {
-        this.replica = replica;
+        this.store = store;
         this.cluster = cluster;
         this.closures = closures;
         this.node = node;
         this.limits = limits;
         this.ticker = ticker;
-        this.gate = gate;
+        this.guard = guard;
     }
 
     // ------------------------------------------------------------ writes
@@ -96,14 +96,14 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration} or {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
-        Permission demand = request.mode() == RegisterMode.REPLACE
+        Permission permission = request.mode() == RegisterMode.REPLACE
                 ? Permissions.register(request.instance(), request.tags())
                 : Permissions.amend(request.instance(), request.tags());
-        return gate.write(context, demand, (deadlineNanos, caller) -> {
+        return guard.write(context, permission, (deadlineNanos, caller) -> {
             CompletionStage<WriteResult> done =
-                    touching(caller, request.instance().id(), deadlineNanos, known -> {
+                    withinLimits(caller, request.instance().id(), deadlineNanos, known -> {
                         known.filter(record -> request.mode() == RegisterMode.REMOVE)
-                                .ifPresent(record -> gate.check(
+                                .ifPresent(record -> guard.check(
                                         caller,
                                         Permissions.leave(record.instance(), record.entries(), request.tags())));
                         return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
@@ -125,12 +125,12 @@ public final class RegistryService {
         List<TagWarning> warnings = new ArrayList<>();
         int bytes = 0;
         Closure closure = closures.get();
-        int looked = 0;
+        int checked = 0;
         Tag harmless = null;
         for (Tag tag : tags) {
             List<TagWarning> of = TagWarning.allOf(tag, harmless);
             harmless = of.isEmpty() ? tag : harmless;
-            if (closure.hasAnythingToSay() && looked++ < TAGS_LOOKED_AT_MAX) {
+            if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
                 of = new ArrayList<>(of);
                 of.addAll(closure.warnings(tag));
             }
@@ -148,7 +148,7 @@ public final class RegistryService {
 
     /** Renews leases. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
-        return gate.write(context, Permissions.REGISTER, (deadlineNanos, caller) -> {
+        return guard.write(context, Permissions.REGISTER, (deadlineNanos, caller) -> {
             if (leases.size() > limits.leasesPerHeartbeatMax()) {
                 throw new InvalidArgument(
                         "leases",
@@ -165,19 +165,19 @@ public final class RegistryService {
      * @return fails with {@link StaleGeneration} or {@link InvalidArgument}
      */
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
-        CompletionStage<Void> done = gate.write(
+        CompletionStage<Void> done = guard.write(
                 context,
                 Permissions.DEREGISTER,
-                (deadlineNanos, caller) -> touching(caller, lease.instanceId(), deadlineNanos, known -> {
+                (deadlineNanos, caller) -> withinLimits(caller, lease.instanceId(), deadlineNanos, known -> {
                     // A limited token must not leave a tombstone that blocks later registrations by others.
-                    boolean ahead = !caller.isUnlimited() && lease.generation() > gate.epochMillis();
+                    boolean ahead = !caller.isUnlimited() && lease.generation() > guard.epochMillis();
                     return known.isEmpty() && (ahead || Permissions.isForeign(caller, lease.instanceId()))
                             ? CompletableFuture.completedFuture(null)
                             : cluster.get().coordinator().deregister(lease, deadlineNanos);
                 }));
         // Audit only operator actions: a service that deregisters itself passes its generation.
-        return lease.generation() == 0 || gate.isOfOperator(context)
-                ? gate.audited(
+        return lease.generation() == 0 || guard.isOperator(context)
+                ? guard.audited(
                         "deregister", Map.of("instance", lease.instanceId().value()), context, done)
                 : done;
     }
@@ -188,7 +188,7 @@ public final class RegistryService {
      * <p>The coordinator reads the registration first. A check on the home would close a race, but older nodes would
      * silently skip it, and the winner of the race could have registered the id first anyway.
      */
-    private <T> CompletionStage<T> touching(
+    private <T> CompletionStage<T> withinLimits(
             Principal caller,
             InstanceId id,
             long deadlineNanos,
@@ -197,7 +197,7 @@ public final class RegistryService {
             return change.apply(Optional.empty());
         }
         return cluster.get().record(id, deadlineNanos).thenCompose(known -> {
-            known.ifPresent(record -> gate.check(caller, Permissions.touch(record.instance(), record.entries())));
+            known.ifPresent(record -> guard.check(caller, Permissions.touch(record.instance(), record.entries())));
             return change.apply(known);
         });
     }
@@ -209,7 +209,7 @@ public final class RegistryService {
      */
     public CompletionStage<Void> setStatus(
             InstanceId id, InstanceStatus status, Optional<String> reason, CallContext context) {
-        CompletionStage<Void> done = gate.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
+        CompletionStage<Void> done = guard.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
                     String text = reason.orElse("");
                     if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
                         throw new InvalidArgument("reason", "must be at most " + REASON_BYTES_MAX + " bytes of UTF-8");
@@ -217,7 +217,7 @@ public final class RegistryService {
                     if (text.chars().anyMatch(Character::isISOControl)) {
                         throw new InvalidArgument("reason", "must not contain control characters");
                     }
-                    return touching(caller, id, deadlineNanos, known -> {
+                    return withinLimits(caller, id, deadlineNanos, known -> {
                         // An override outlives its instance, and without the instance the token's limits cannot be
                         // checked.
                         if (known.isEmpty() && !caller.isUnlimited()) {
@@ -226,27 +226,27 @@ public final class RegistryService {
                         return cluster.get().coordinator().setStatus(id, status, text, deadlineNanos);
                     });
                 })
-                .whenComplete((nothing, error) -> operatorWords.incrementAndGet());
-        Map<String, String> what = new LinkedHashMap<>();
-        what.put("instance", id.value());
-        what.put("status", status.toString().toLowerCase(Locale.ROOT));
-        reason.ifPresent(why -> what.put("reason", why));
-        return gate.audited("setStatus", what, context, done);
+                .whenComplete((nothing, error) -> statusOverrideCount.incrementAndGet());
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put("instance", id.value());
+        details.put("status", status.toString().toLowerCase(Locale.ROOT));
+        reason.ifPresent(why -> details.put("reason", why));
+        return guard.audited("setStatus", details, context, done);
     }
 
     /** Counts the status overrides requested through this node. A cached snapshot is stale once this changes. */
-    public long operatorWords() {
-        return operatorWords.get();
+    public long statusOverrideCount() {
+        return statusOverrideCount.get();
     }
 
     // ------------------------------------------------------------ cluster and node status
 
     /** Returns the members that this node knows of. */
     public CompletionStage<List<Member>> members(CallContext context) {
-        return gate.read(
+        return guard.read(
                 context,
                 Permissions.ANY_TOKEN,
-                deadlineNanos -> answer(cluster.get().view().members()));
+                deadlineNanos -> completed(cluster.get().view().members()));
     }
 
     /**
@@ -255,26 +255,26 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument} if the tag is malformed
      */
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
-        return gate.read(
+        return guard.read(
                 context,
                 Permissions.ANY_TOKEN,
-                deadlineNanos -> answer(cluster.get().view().owners(DiscoveryService.canonical(() -> "tag", tag))));
+                deadlineNanos -> completed(cluster.get().view().owners(DiscoveryService.canonical(() -> "tag", tag))));
     }
 
-    private static <T> CompletionStage<T> answer(T value) {
+    private static <T> CompletionStage<T> completed(T value) {
         return CompletableFuture.completedFuture(value);
     }
 
     /** Returns the node's status. Works in every phase. */
     public NodeStatus status() {
-        boolean up = gate.isOpen();
+        boolean up = guard.isReady();
         return new NodeStatus(
                 node.id(),
                 node.version(),
                 up && cluster.get().isReady(),
                 node.replicas(),
-                replica.entryCount(),
-                replica.instanceCount(),
+                store.entryCount(),
+                store.instanceCount(),
                 up ? closures.get().version() : "none",
                 Duration.ofNanos(ticker.getAsLong() - node.startedNanos()));
     }
@@ -284,7 +284,7 @@ public final class RegistryService {
         NodeStatus status = status();
         boolean reads;
         try {
-            reads = gate.caller(context).has(Scope.READ);
+            reads = guard.caller(context).has(Scope.READ);
         } catch (Unauthorized | NotReady e) {
             reads = false; // readiness is reported to every caller, in every phase
         }

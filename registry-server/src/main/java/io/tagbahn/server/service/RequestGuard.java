@@ -59,7 +59,7 @@ public final class RequestGuard {
     }
 
     /** A request that needs the authenticated caller. */
-    interface CallBy<T> {
+    interface AuthenticatedCall<T> {
         CompletionStage<T> start(long deadlineNanos, Principal caller);
     }
 
@@ -67,7 +67,7 @@ public final class RequestGuard {
         phase = newPhase;
     }
 
-    boolean isOpen() {
+    boolean isReady() {
         return phase == Phase.READY;
     }
 
@@ -82,33 +82,34 @@ public final class RequestGuard {
 
     // ------------------------------------------------------------ starting requests
 
-    <T> CompletionStage<T> read(CallContext context, Permission demand, Call<T> call) {
-        return admitted(context, demand, READ_DEADLINE_DEFAULT, call);
+    <T> CompletionStage<T> read(CallContext context, Permission permission, Call<T> call) {
+        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
-    <T> CompletionStage<T> write(CallContext context, Permission demand, CallBy<T> call) {
-        return admitted(context, demand, WRITE_DEADLINE_DEFAULT, call);
+    <T> CompletionStage<T> write(CallContext context, Permission permission, AuthenticatedCall<T> call) {
+        return admitted(context, permission, WRITE_DEADLINE_DEFAULT, call);
     }
 
-    <T> CompletionStage<T> admitted(CallContext context, Permission demand, Duration usual, Call<T> call) {
-        return admitted(context, demand, usual, (deadlineNanos, caller) -> call.start(deadlineNanos));
+    <T> CompletionStage<T> admitted(CallContext context, Permission permission, Duration defaultTimeout, Call<T> call) {
+        return admitted(context, permission, defaultTimeout, (deadlineNanos, caller) -> call.start(deadlineNanos));
     }
 
     /**
      * Checks the phase, the permission and the deadline, then starts the request.
      *
-     * @param usual the timeout to use if the request has no deadline
+     * @param defaultTimeout the timeout to use if the request has no deadline
      */
-    <T> CompletionStage<T> admitted(CallContext context, Permission demand, Duration usual, CallBy<T> call) {
+    <T> CompletionStage<T> admitted(
+            CallContext context, Permission permission, Duration defaultTimeout, AuthenticatedCall<T> call) {
         try {
             checkPhase();
             // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit
             // log.
-            Principal caller = caller(context, demand);
+            Principal caller = caller(context, permission);
             if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
-                throw late();
+                throw deadlineExceeded();
             }
-            return call.start(ticker.getAsLong() + nanos(context.deadline().orElse(usual)), caller);
+            return call.start(ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)), caller);
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -123,13 +124,13 @@ public final class RequestGuard {
     }
 
     /** @throws Overloaded if the deadline has passed; call this only before the request has changed anything */
-    void checkTime(long deadlineNanos) {
+    void checkDeadline(long deadlineNanos) {
         if (deadlineNanos - ticker.getAsLong() <= 0) {
-            throw late();
+            throw deadlineExceeded();
         }
     }
 
-    private static Overloaded late() {
+    private static Overloaded deadlineExceeded() {
         return new Overloaded("deadline exceeded; the request was not executed", Signal.STOP, Optional.empty());
     }
 
@@ -146,10 +147,10 @@ public final class RequestGuard {
     }
 
     /** @throws Unauthorized if the caller lacks the permission */
-    Principal caller(CallContext context, Permission demand) {
+    Principal caller(CallContext context, Permission permission) {
         return counted(() -> {
             Principal caller = access.caller(context.token());
-            demand.check(caller, closure);
+            permission.check(caller, closure);
             return caller;
         });
     }
@@ -159,7 +160,7 @@ public final class RequestGuard {
      *
      * @throws Unauthorized if it does not
      */
-    public void checkReads(CallContext context) {
+    public void checkReadScope(CallContext context) {
         caller(context, Permissions.READ);
     }
 
@@ -181,9 +182,9 @@ public final class RequestGuard {
     }
 
     /** Checks a further permission that depends on data read during the request. */
-    void check(Principal caller, Permission demand) {
+    void check(Principal caller, Permission permission) {
         counted(() -> {
-            demand.check(caller, closure);
+            permission.check(caller, closure);
             return caller;
         });
     }
@@ -212,22 +213,22 @@ public final class RequestGuard {
 
     /** Writes the outcome of an operator action to the audit log when it completes. */
     <T> CompletionStage<T> audited(
-            String operation, Map<String, String> what, CallContext context, CompletionStage<T> done) {
-        return done.whenComplete((result, error) -> audit.note(new AuditEntry(
+            String operation, Map<String, String> details, CallContext context, CompletionStage<T> done) {
+        return done.whenComplete((result, error) -> audit.record(new AuditEntry(
                 Instant.ofEpochMilli(access.epochMillis()),
                 node,
                 operation,
                 access.holder(context.token()),
                 context.caller(),
                 context.from(),
-                what,
+                details,
                 error == null ? "done" : Futures.cause(error).getClass().getSimpleName(),
                 Optional.ofNullable(error)
-                        .map(told -> String.valueOf(Futures.cause(told).getMessage())))));
+                        .map(failure -> String.valueOf(Futures.cause(failure).getMessage())))));
     }
 
     /** Returns true if the request has a valid token with the operate scope. */
-    boolean isOfOperator(CallContext context) {
+    boolean isOperator(CallContext context) {
         try {
             return caller(context).isOperator();
         } catch (Unauthorized | NotReady e) {

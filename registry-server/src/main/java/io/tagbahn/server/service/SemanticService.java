@@ -21,11 +21,11 @@ import java.util.function.Supplier;
 /** Runs semantic queries. */
 public final class SemanticService {
 
-    private final RequestGuard gate;
+    private final RequestGuard guard;
     private final Supplier<ClusterInference> inference;
 
-    public SemanticService(RequestGuard gate, Supplier<ClusterInference> inference) {
-        this.gate = gate;
+    public SemanticService(RequestGuard guard, Supplier<ClusterInference> inference) {
+        this.guard = guard;
         this.inference = inference;
     }
 
@@ -36,19 +36,19 @@ public final class SemanticService {
      */
     public CompletionStage<SemanticDiscoverResult> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
-        return gate.admitted(
+        return guard.admitted(
                 context,
                 Permissions.readPattern(query.pattern()),
                 RequestGuard.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> inference
                         .get()
                         .match(query, deadlineNanos)
-                        .thenApply(found -> ordered(found, near, gate, caller)));
+                        .thenApply(found -> ordered(found, near, guard, caller)));
     }
 
     /** Returns this node's current closure. Requires a token that may read all entries. */
     public CompletionStage<Closure> closure(CallContext context) {
-        return gate.read(
+        return guard.read(
                 context,
                 Permissions.readAll("a copy of the registry"),
                 deadlineNanos ->
@@ -60,11 +60,11 @@ public final class SemanticService {
      * token's limits.
      */
     static SemanticDiscoverResult ordered(
-            SemanticLookupResult found, Optional<Locality> near, RequestGuard gate, Principal caller) {
+            SemanticLookupResult found, Optional<Locality> near, RequestGuard guard, Principal caller) {
         List<SemanticDiscoverResult.Found> matches =
                 new ArrayList<>(found.found().size());
         for (SemanticLookupResult.Found each : found.found()) {
-            if (!gate.mayRead(caller, each.match().tag())) {
+            if (!guard.mayRead(caller, each.match().tag())) {
                 continue;
             }
             List<InstanceView> peers = each.peers();

@@ -12,13 +12,13 @@ package io.tagbahn.server.service;
 public record ServiceLimits(int tagsPerQueryMax, int leasesPerHeartbeatMax, int namesPerPageMax, int answerBytesMax) {
 
     /** The minimum of {@code answerBytesMax}: one entry must fit. */
-    public static final int ANSWER_BYTES_LEAST = 32 * 1024;
+    public static final int RESPONSE_BYTES_MIN = 32 * 1024;
 
     public ServiceLimits {
         atLeast(1, "tagsPerQueryMax", tagsPerQueryMax);
         atLeast(1, "leasesPerHeartbeatMax", leasesPerHeartbeatMax);
         atLeast(1, "namesPerPageMax", namesPerPageMax);
-        atLeast(ANSWER_BYTES_LEAST, "answerBytesMax", answerBytesMax);
+        atLeast(RESPONSE_BYTES_MIN, "answerBytesMax", answerBytesMax);
     }
 
     private static void atLeast(int least, String name, int value) {

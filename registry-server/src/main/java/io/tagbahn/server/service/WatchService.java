@@ -37,26 +37,26 @@ public final class WatchService {
 
     private static final Duration WATCH_WAIT_DEFAULT = Duration.ofSeconds(30);
     /** Added to the wait to get the default deadline of a long poll. */
-    private static final Duration BESIDES = Duration.ofSeconds(5);
+    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(5);
     /** The part of the deadline reserved for sending the response. */
-    private static final Duration WAY_BACK = Duration.ofMillis(50);
+    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(50);
 
     private static final int TEXT_BYTES = 8;
     private static final int CHANGES_PER_PAGE = 10_000;
 
-    private final RequestGuard gate;
+    private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
     private final Supplier<WatchHub> hub;
     private final ServiceLimits limits;
     private final LongSupplier ticker;
 
     public WatchService(
-            RequestGuard gate,
+            RequestGuard guard,
             Supplier<Cluster> cluster,
             Supplier<WatchHub> hub,
             ServiceLimits limits,
             LongSupplier ticker) {
-        this.gate = gate;
+        this.guard = guard;
         this.cluster = cluster;
         this.hub = hub;
         this.limits = limits;
@@ -67,9 +67,9 @@ public final class WatchService {
      * The result of a watch. Both results are empty if nothing changed.
      *
      * @param tags the result of a tag watch, keyed by the spelling used in the request
-     * @param meant the result of a semantic watch
+     * @param semantic the result of a semantic watch
      */
-    public record Told(String token, Optional<PeersByTag> tags, Optional<SemanticDiscoverResult> meant) {}
+    public record Update(String token, Optional<PeersByTag> tags, Optional<SemanticDiscoverResult> semantic) {}
 
     // ------------------------------------------------------------ watches
 
@@ -78,11 +78,11 @@ public final class WatchService {
      *
      * @return fails with {@link InvalidArgument} if a tag is malformed
      */
-    public CompletionStage<Told> watchTags(
+    public CompletionStage<Update> watchTags(
             List<String> tags, Optional<String> token, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
-        Permission demand = Permissions.readTags("target.serviceTags", tags);
-        return gate.admitted(context, demand, time.plus(BESIDES), (deadlineNanos, caller) -> {
+        Permission permission = Permissions.readTags("target.serviceTags", tags);
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "target.serviceTags",
@@ -99,10 +99,12 @@ public final class WatchService {
                             token,
                             left(time, deadlineNanos),
                             left(WAIT_MAX, deadlineNanos))
-                    .thenApply(told -> {
-                        gate.recheck(caller);
-                        return new Told(
-                                told.token(), told.answer().map(answer -> byTag(entryOf, answer)), Optional.empty());
+                    .thenApply(update -> {
+                        guard.recheck(caller);
+                        return new Update(
+                                update.token(),
+                                update.answer().map(answer -> byTag(entryOf, answer)),
+                                Optional.empty());
                     });
         });
     }
@@ -142,41 +144,41 @@ public final class WatchService {
     }
 
     /** Waits until the result of a semantic query differs from the state that the token identifies. */
-    public CompletionStage<Told> watchMeaning(
+    public CompletionStage<Update> watchSemantic(
             MatchQuery query,
             Optional<Locality> near,
             Optional<String> token,
             Optional<Duration> wait,
             CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
-        return gate.admitted(
+        return guard.admitted(
                 context,
                 Permissions.readPattern(query.pattern()),
-                time.plus(BESIDES),
+                time.plus(DEADLINE_MARGIN),
                 (deadlineNanos, caller) -> hub.get()
                         .watch(
                                 new WatchTarget.Meant(query, Optional.empty()),
                                 token,
                                 left(time, deadlineNanos),
                                 left(WAIT_MAX, deadlineNanos))
-                        .thenApply(told -> {
-                            gate.recheck(caller);
-                            return new Told(
-                                    told.token(),
+                        .thenApply(update -> {
+                            guard.recheck(caller);
+                            return new Update(
+                                    update.token(),
                                     Optional.empty(),
-                                    told.answer().map(answer -> meant(answer, near, caller)));
+                                    update.answer().map(answer -> semanticResult(answer, near, caller)));
                         }));
     }
 
-    private SemanticDiscoverResult meant(WatchAnswer answer, Optional<Locality> near, Principal caller) {
+    private SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near, Principal caller) {
         if (answer instanceof WatchAnswer.Matched matched) {
-            return SemanticService.ordered(matched.found(), near, gate, caller);
+            return SemanticService.ordered(matched.found(), near, guard, caller);
         }
         throw new IllegalArgumentException("unexpected result for a semantic watch: " + answer);
     }
 
-    private static Duration wait(Optional<Duration> asked, Duration usual) {
-        Duration wait = asked.orElse(usual);
+    private static Duration wait(Optional<Duration> requested, Duration defaultWait) {
+        Duration wait = requested.orElse(defaultWait);
         if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
             throw new InvalidArgument(
                     "waitMillis", "must be between 0 and " + WAIT_MAX.toMillis() + ", got " + wait.toMillis());
@@ -186,7 +188,7 @@ public final class WatchService {
 
     /** Shortens the wait so that a "no change" response still arrives before the deadline. */
     private Duration left(Duration wait, long deadlineNanos) {
-        Duration left = Duration.ofNanos(deadlineNanos - ticker.getAsLong()).minus(WAY_BACK);
+        Duration left = Duration.ofNanos(deadlineNanos - ticker.getAsLong()).minus(RESPONSE_MARGIN);
         Duration least = left.isNegative() ? Duration.ZERO : left;
         return wait.compareTo(least) < 0 ? wait : least;
     }
@@ -204,22 +206,23 @@ public final class WatchService {
     public CompletionStage<CatalogPage> catalog(
             Optional<String> token, OptionalInt limit, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, Duration.ZERO);
-        int most = limit.orElse(limits.namesPerPageMax());
-        if (most < 1 || most > limits.namesPerPageMax()) {
-            throw new InvalidArgument("limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + most);
+        int pageSize = limit.orElse(limits.namesPerPageMax());
+        if (pageSize < 1 || pageSize > limits.namesPerPageMax()) {
+            throw new InvalidArgument(
+                    "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + pageSize);
         }
-        Permission demand = Permissions.readAll("the catalog");
-        return gate.admitted(context, demand, time.plus(BESIDES), (deadlineNanos, caller) -> {
+        Permission permission = Permissions.readAll("the catalog");
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
             Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
             if (known.isEmpty()) {
-                return begin(most, deadlineNanos);
+                return begin(pageSize, deadlineNanos);
             }
             if (known.get().after().isPresent()) {
-                return page(known.get().position(), known.get().after(), most, deadlineNanos);
+                return page(known.get().position(), known.get().after(), pageSize, deadlineNanos);
             }
-            return changes(known.get().position(), most, left(time, deadlineNanos), deadlineNanos)
+            return changes(known.get().position(), pageSize, left(time, deadlineNanos), deadlineNanos)
                     .thenApply(page -> {
-                        gate.recheck(caller);
+                        guard.recheck(caller);
                         return page;
                     });
         });
@@ -229,7 +232,7 @@ public final class WatchService {
         CatalogReader catalog = cluster.get().catalog();
         return catalog.position(deadlineNanos)
                 .thenCompose(position -> catalog.page(position, Optional.empty(), limit, deadlineNanos)
-                        .thenApply(page -> told(position, page.orElseThrow(CatalogReader::incomplete), true)));
+                        .thenApply(page -> toPage(position, page.orElseThrow(CatalogReader::incomplete), true)));
     }
 
     /** Returns the next page of the snapshot, or restarts it if nodes have joined or left since its first page. */
@@ -239,18 +242,18 @@ public final class WatchService {
                 .catalog()
                 .page(position, after, limit, deadlineNanos)
                 .thenCompose(page -> page.isPresent()
-                        ? CompletableFuture.completedFuture(told(position, page.get(), false))
+                        ? CompletableFuture.completedFuture(toPage(position, page.get(), false))
                         : begin(limit, deadlineNanos));
     }
 
-    private CatalogPage told(CatalogReader.Position position, CatalogReader.Page page, boolean reset) {
-        List<String> added = fitting(page.entries());
+    private CatalogPage toPage(CatalogReader.Position position, CatalogReader.Page page, boolean reset) {
+        List<String> added = truncateToFit(page.entries());
         Optional<String> last =
                 added.size() < page.entries().size() ? Optional.of(added.get(added.size() - 1)) : page.last();
-        return new CatalogPage(added, List.of(), new CatalogToken(position, last).text(), last.isPresent(), reset);
+        return new CatalogPage(added, List.of(), new CatalogToken(position, last).encode(), last.isPresent(), reset);
     }
 
-    private List<String> fitting(List<String> entries) {
+    private List<String> truncateToFit(List<String> entries) {
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
             bytes += Utf8.length(entries.get(i));
@@ -265,9 +268,9 @@ public final class WatchService {
     private CompletionStage<CatalogPage> changes(
             CatalogReader.Position position, int limit, Duration wait, long deadlineNanos) {
         long untilNanos = ticker.getAsLong() + wait.toNanos();
-        int most = Math.min(limit, CHANGES_PER_PAGE);
+        int pageSize = Math.min(limit, CHANGES_PER_PAGE);
         long version = hub.get().entriesVersion();
-        return cluster.get().catalog().since(position, most, deadlineNanos).thenCompose(part -> {
+        return cluster.get().catalog().since(position, pageSize, deadlineNanos).thenCompose(part -> {
             if (part.isEmpty()) {
                 return begin(limit, deadlineNanos);
             }
@@ -281,7 +284,7 @@ public final class WatchService {
                                 woken ? remaining(untilNanos) : Duration.ZERO,
                                 deadlineNanos));
             }
-            return CompletableFuture.completedFuture(told(part.get()));
+            return CompletableFuture.completedFuture(toPage(part.get()));
         });
     }
 
@@ -290,11 +293,11 @@ public final class WatchService {
         return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
     }
 
-    private static CatalogPage told(CatalogReader.Part part) {
+    private static CatalogPage toPage(CatalogReader.Part part) {
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         part.present().forEach((entry, there) -> (there ? added : removed).add(entry));
         return new CatalogPage(
-                added, removed, new CatalogToken(part.next(), Optional.empty()).text(), part.more(), false);
+                added, removed, new CatalogToken(part.next(), Optional.empty()).encode(), part.more(), false);
     }
 }

@@ -175,11 +175,11 @@ class AuditTest {
         AuditEntry denial = entry("anonymous", "no");
 
         for (int i = 0; i < AuditRouter.PER_SECOND_MAX + 500; i++) {
-            audit.note(denial);
+            audit.record(denial);
         }
-        audit.note(entry("yes"));
+        audit.record(entry("yes"));
         nanos.addAndGet(1_000_000_000);
-        audit.note(denial);
+        audit.record(denial);
 
         assertThat(allowed).containsExactly(entry("yes"));
         assertThat(denied).hasSize(AuditRouter.PER_SECOND_MAX + 1).endsWith(denial.with("leftOutBefore", "500"));
@@ -190,7 +190,7 @@ class AuditTest {
         Path file = folder.resolve("audit.log");
         try (AuditFile audit = new AuditFile(file, 200, 2)) {
             for (int i = 0; i < 10; i++) {
-                audit.note(entry("number " + i));
+                audit.record(entry("number " + i));
             }
         }
 

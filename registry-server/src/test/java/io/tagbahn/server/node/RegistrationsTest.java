@@ -112,7 +112,7 @@ class RegistrationsTest {
                     answer(cluster.node(node).registrations().registration(new InstanceId("i3"), context()));
             assertThat(found.tags()).containsExactly("http://example.org/tags#t3");
             assertThat(found.lease()).isEqualTo(Duration.ofHours(1));
-            assertThat(found.left()).isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
+            assertThat(found.remaining()).isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
             assertThat(found.instance().status()).isEqualTo(io.tagbahn.model.InstanceStatus.UP);
             assertThat(found.status()).isEqualTo(io.tagbahn.model.InstanceStatus.DRAINING);
             assertThat(found.operatorReason()).contains("new disk");

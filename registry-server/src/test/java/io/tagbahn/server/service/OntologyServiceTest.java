@@ -48,7 +48,7 @@ class OntologyServiceTest {
             words -> CompletableFuture.completedFuture(null));
     private final InferenceEngine meaning = LoneCluster.meaning(nanos::get);
     private final Cluster cluster = LoneCluster.of(replica, nanos::get, clock);
-    private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.ANSWER_BYTES_LEAST);
+    private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
     private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", nanos::get);
     private final OntologyReplicator replicator = LoneCluster.ontologies(cluster, meaning, nanos::get);
     private final OntologyService service = new OntologyService(guard, () -> cluster, () -> replicator, limits, clock);

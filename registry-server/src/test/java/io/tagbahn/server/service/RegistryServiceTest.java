@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 class RegistryServiceTest {
 
-    private static final ServiceLimits LIMITS = new ServiceLimits(10, 10, 10, ServiceLimits.ANSWER_BYTES_LEAST);
+    private static final ServiceLimits LIMITS = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
 
     private CompletableFuture<Void> kept = CompletableFuture.completedFuture(null);
     private final List<OperatorStatus> keptWords = new ArrayList<>();

@@ -21,7 +21,7 @@ final class DnsAdmission {
     private final AdmissionController front;
     private final LoopTimes times;
     private boolean isKnown;
-    private Optional<AdmissionController.LoopDoor> door = Optional.empty();
+    private Optional<AdmissionController.LoopGate> door = Optional.empty();
 
     DnsAdmission(AdmissionController front, LoopTimes times) {
         this.front = front;
@@ -29,10 +29,10 @@ final class DnsAdmission {
     }
 
     /** Asked for with the first query, on the thread that it belongs to. */
-    private Optional<AdmissionController.LoopDoor> door() {
+    private Optional<AdmissionController.LoopGate> door() {
         if (!isKnown) {
             isKnown = true;
-            door = front.at(times);
+            door = front.newGate(times);
         }
         return door;
     }
@@ -48,7 +48,7 @@ final class DnsAdmission {
      * @param sinceNanos since when it may have waited, by the same clock as now
      */
     boolean admits(SocketAddress sender, long sinceNanos, long nowNanos) {
-        if (door().flatMap(loop -> loop.refusal(KIND, nowNanos - sinceNanos, nowNanos))
+        if (door().flatMap(loop -> loop.reject(KIND, nowNanos - sinceNanos, nowNanos))
                 .isPresent()) {
             return false;
         }
@@ -62,11 +62,11 @@ final class DnsAdmission {
 
     /** A query that was admitted waits for other nodes. */
     void waits() {
-        door().ifPresent(loop -> loop.waits(KIND));
+        door().ifPresent(loop -> loop.waitStarted(KIND));
     }
 
     /** Such a query has its answer, after so long. */
     void answered(long tookNanos) {
-        door().ifPresent(loop -> loop.answered(KIND, tookNanos));
+        door().ifPresent(loop -> loop.waitEnded(KIND, tookNanos));
     }
 }

@@ -27,10 +27,10 @@ final class EventStream implements StreamGroups.Waiter {
     private final Channel channel;
     private final Events events;
     private final SharedEvents shared;
-    private final StreamGroups waits;
+    private final StreamGroups groups;
     private final Sink sink;
     /** The token of the last event, while the stream is paused by backpressure. */
-    private @Nullable String heldAt;
+    private @Nullable String pausedAt;
 
     private boolean ended;
 
@@ -42,27 +42,27 @@ final class EventStream implements StreamGroups.Waiter {
         void end();
     }
 
-    /** @param waits the stream groups of the channel's event loop */
-    EventStream(Channel channel, Events events, SharedEvents shared, StreamGroups waits, Sink sink) {
+    /** @param groups the stream groups of the channel's event loop */
+    EventStream(Channel channel, Events events, SharedEvents shared, StreamGroups groups, Sink sink) {
         this.channel = channel;
         this.events = events;
         this.shared = shared;
-        this.waits = waits;
+        this.groups = groups;
         this.sink = sink;
     }
 
     /** Sends the first event, which has already been fetched, and waits for the next. */
     void begin(Event first) {
         if (arrived(first)) {
-            waits.add(events, first.token(), this);
+            groups.add(events, first.token(), this);
         }
     }
 
     /** Resumes the stream if it was paused by backpressure. */
-    void goOn() {
-        if (!ended && heldAt != null) {
-            waits.add(events, heldAt, this);
-            heldAt = null;
+    void resume() {
+        if (!ended && pausedAt != null) {
+            groups.add(events, pausedAt, this);
+            pausedAt = null;
         }
     }
 
@@ -78,9 +78,9 @@ final class EventStream implements StreamGroups.Waiter {
         }
         sink.send(bytes, data.isPresent());
         if (!channel.isWritable()) {
-            heldAt = event.token();
+            pausedAt = event.token();
         }
-        return !ended && heldAt == null;
+        return !ended && pausedAt == null;
     }
 
     @Override
@@ -112,6 +112,6 @@ final class EventStream implements StreamGroups.Waiter {
     /** Stops the stream without writing, because the client has disconnected. */
     void abandon() {
         ended = true;
-        waits.remove(this);
+        groups.remove(this);
     }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * The source of an event stream.
  *
- * @param question identifies the query and its credentials; streams with equal values can share events
+ * @param query identifies the query and its credentials; streams with equal values can share events
  */
-public record Events(Object question, Source source) {
+public record Events(Object query, Source source) {
 
     /** Fetches events by long polling. */
     @FunctionalInterface
@@ -36,8 +36,8 @@ public record Events(Object question, Source source) {
     /**
      * The payload of an event.
      *
-     * @param told the cache key; equal keys must produce the same JSON
+     * @param key the cache key; equal keys must produce the same JSON
      * @param part writes the JSON
      */
-    public record Data(Object told, Json.Part part) {}
+    public record Data(Object key, Json.Part part) {}
 }

@@ -35,9 +35,9 @@ final class Exchange {
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
     /** The largest body accepted before authentication, so that anonymous clients can tie up little memory. */
-    private static final int UNKNOWN_BYTES_MAX = 4_096;
+    private static final int UNAUTHENTICATED_BYTES_MAX = 4_096;
 
-    private static final String WHY = AdmissionController.OVERLOADED_MESSAGE;
+    private static final String OVERLOADED_MESSAGE = AdmissionController.OVERLOADED_MESSAGE;
 
     private final HttpShared shared;
     private final HttpRequest request;
@@ -45,16 +45,16 @@ final class Exchange {
     private final long arrivedNanos;
     private Router.Found found = new Router.Found.NoSuchPath();
     private @Nullable RequestTarget target;
-    private Optional<WebResponse> refusal = Optional.empty();
-    private Optional<AdmissionController.LoopDoor> door = Optional.empty();
-    private boolean isKnown;
+    private Optional<WebResponse> rejection = Optional.empty();
+    private Optional<AdmissionController.LoopGate> gate = Optional.empty();
+    private boolean isAuthenticated;
     private boolean waits;
     private Criticality waitsAs = Criticality.NORMAL;
     private long begunNanos;
 
     /** The outcome of a request. */
     sealed interface Outcome {
-        record Done(HttpReply.Whole reply) implements Outcome {}
+        record Done(HttpReply.Complete reply) implements Outcome {}
 
         record Streaming(Events events, Events.Event first) implements Outcome {}
 
@@ -73,7 +73,7 @@ final class Exchange {
     }
 
     /** Returns true if the client uses HTTP/1.0. */
-    boolean isOld() {
+    boolean isHttp10() {
         return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     }
 
@@ -101,7 +101,7 @@ final class Exchange {
         return Problems.Problem.of(400, "bad-request", "Malformed request", why).response();
     }
 
-    static Problems.Problem full() {
+    static Problems.Problem memoryExhausted() {
         return Problems.of(new Overloaded(
                 "the memory limit for request and response bodies is reached; retry later",
                 Signal.RETRY_AFTER,
@@ -109,35 +109,35 @@ final class Exchange {
     }
 
     /** Returns the error response if the request was rejected. */
-    Optional<WebResponse> refusal() {
-        return refusal;
+    Optional<WebResponse> rejection() {
+        return rejection;
     }
 
     /** Routes and admits the request, using only its request line and headers. */
-    void open(Optional<AdmissionController.LoopDoor> loopDoor, long waitedNanos, long nowNanos) {
-        door = loopDoor;
+    void open(Optional<AdmissionController.LoopGate> loopGate, long waitedNanos, long nowNanos) {
+        gate = loopGate;
         try {
-            refusal = refused(waitedNanos, nowNanos);
+            rejection = route(waitedNanos, nowNanos);
         } catch (InvalidArgument e) {
-            refusal = Optional.of(Problems.of(e).response());
+            rejection = Optional.of(Problems.of(e).response());
         }
     }
 
     /** Rejects the request if a body of this size requires authentication and the caller is not authenticated. */
     void expect(long bodyBytes) {
-        if (bodyBytes > UNKNOWN_BYTES_MAX && !isKnown && refusal.isEmpty()) {
+        if (bodyBytes > UNAUTHENTICATED_BYTES_MAX && !isAuthenticated && rejection.isEmpty()) {
             try {
                 shared.authenticator.accept(Headers.context(Headers.of(request.headers())));
-                isKnown = true;
+                isAuthenticated = true;
             } catch (RegistryException e) {
-                refusal = Optional.of(Problems.of(e).response());
+                rejection = Optional.of(Problems.of(e).response());
             }
         }
     }
 
-    private Optional<WebResponse> refused(long waitedNanos, long nowNanos) {
+    private Optional<WebResponse> route(long waitedNanos, long nowNanos) {
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
-        if (hosts.size() > 1 || (hosts.isEmpty() && !isOld())) {
+        if (hosts.size() > 1 || (hosts.isEmpty() && !isHttp10())) {
             return Optional.of(badRequest("the request must have exactly one Host header"));
         }
         if (request.protocolVersion().majorVersion() != 1) {
@@ -152,23 +152,23 @@ final class Exchange {
             return Optional.of(Problems.Problem.of(417, "expectation-failed", "Expectation failed", expectation)
                     .response());
         }
-        RequestTarget asked = RequestTarget.parse(request.uri());
-        target = asked;
+        RequestTarget parsed = RequestTarget.parse(request.uri());
+        target = parsed;
         String method = request.method().name();
-        found = shared.router.find(method, asked);
+        found = shared.router.find(method, parsed);
         if (found instanceof Router.Found.NoSuchPath) {
-            return Optional.of(Problems.noPath(asked.path()).response());
+            return Optional.of(Problems.noPath(parsed.path()).response());
         } else if (found instanceof Router.Found.NoSuchMethod other) {
             Map<String, String> allow = Map.of("allow", String.join(", ", other.allowed()));
             return Optional.of(
                     method.equals("OPTIONS")
                             ? new WebResponse(204, "", ByteBuffer.allocate(0), allow)
-                            : Problems.noMethod(method, asked.path()).response(allow));
+                            : Problems.noMethod(method, parsed.path()).response(allow));
         }
         if (HttpUtil.getContentLength(request, 0L) > shared.limits.bodyBytesMax()) {
             return Optional.of(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
         }
-        return busy(((Router.Found.At) found).route(), waitedNanos, nowNanos);
+        return admit(((Router.Found.At) found).route(), waitedNanos, nowNanos);
     }
 
     /**
@@ -185,36 +185,36 @@ final class Exchange {
                 || IPV4.matcher(name).matches();
     }
 
-    private Optional<WebResponse> busy(Route route, long waitedNanos, long nowNanos) {
-        if (route.kind().criticality().isEmpty()) {
+    private Optional<WebResponse> admit(Route route, long waitedNanos, long nowNanos) {
+        if (route.operation().criticality().isEmpty()) {
             return Optional.empty();
         }
         if (shared.counters.outboundBytes.get() > shared.limits.outboundBytesMax()) {
-            return Optional.of(full().response());
+            return Optional.of(memoryExhausted().response());
         }
-        return door.flatMap(loop -> loop.refusal(route.kind().criticality().get(), waitedNanos, nowNanos))
-                .map(refused -> Problems.of(new Overloaded(
-                                WHY,
-                                refused.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
-                                refused.elsewhere()
+        return gate.flatMap(loop -> loop.reject(route.operation().criticality().get(), waitedNanos, nowNanos))
+                .map(shed -> Problems.of(new Overloaded(
+                                OVERLOADED_MESSAGE,
+                                shed.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
+                                shed.elsewhere()
                                         ? Optional.empty()
-                                        : Optional.of(Duration.ofMillis(Math.round(refused.waitMillis())))))
+                                        : Optional.of(Duration.ofMillis(Math.round(shed.waitMillis())))))
                         .response());
     }
 
     /** Executes the request and calls back once with the outcome, on any thread. */
-    void run(ByteBuffer body, BiConsumer<Exchange, Outcome> told) {
+    void run(ByteBuffer body, BiConsumer<Exchange, Outcome> callback) {
         begunNanos = shared.ticker.getAsLong();
-        if (refusal.isPresent()) {
-            WebResponse response = refusal.get();
-            told.accept(this, new Outcome.Done(new HttpReply.Whole(() -> response)));
+        if (rejection.isPresent()) {
+            WebResponse response = rejection.get();
+            callback.accept(this, new Outcome.Done(new HttpReply.Complete(() -> response)));
             return;
         }
         CompletionStage<? extends Outcome> outcome;
         Router.Found.At at = (Router.Found.At) found;
         BiConsumer<Exchange, Outcome> ended = (exchange, end) -> {
             shared.meters.ended(at.route(), end, shared.ticker.getAsLong() - arrivedNanos);
-            told.accept(exchange, end);
+            callback.accept(exchange, end);
         };
         try {
             outcome = begin(at, body);
@@ -226,45 +226,46 @@ final class Exchange {
             ended.accept(this, new Outcome.Failed(e));
             return;
         }
-        if (at.route().kind().feedsConcurrencyLimit()
+        if (at.route().operation().feedsConcurrencyLimit()
                 && !outcome.toCompletableFuture().isDone()) {
             waits = true;
-            waitsAs = at.route().kind().criticality().orElse(Criticality.NORMAL);
-            door.ifPresent(loop -> loop.waits(waitsAs));
+            waitsAs = at.route().operation().criticality().orElse(Criticality.NORMAL);
+            gate.ifPresent(loop -> loop.waitStarted(waitsAs));
         }
         outcome.whenComplete((done, error) ->
-                ended.accept(this, done == null ? new Outcome.Failed(error == null ? nothing() : error) : done));
+                ended.accept(this, done == null ? new Outcome.Failed(error == null ? missingOutcome() : error) : done));
     }
 
-    private static Throwable nothing() {
+    private static Throwable missingOutcome() {
         return new NullPointerException("handler returned no outcome");
     }
 
     private CompletionStage<? extends Outcome> begin(Router.Found.At at, ByteBuffer body) {
         Map<String, String> headers = Headers.of(request.headers());
-        CallContext told = Headers.context(headers);
-        RequestTarget asked = target;
-        if (asked == null) {
+        CallContext requested = Headers.context(headers);
+        RequestTarget parsed = target;
+        if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
         }
         CallContext context = at.route()
-                .kind()
+                .operation()
                 .criticality()
-                .map(usual -> admitted(usual, told))
-                .orElse(told);
+                .map(criticality -> admitted(criticality, requested))
+                .orElse(requested);
         // The audit log records the address of callers that change something.
-        CallContext known =
-                request.method().equals(HttpMethod.GET) ? context : context.withFrom(AdmissionController.shown(peer));
+        CallContext known = request.method().equals(HttpMethod.GET)
+                ? context
+                : context.withFrom(AdmissionController.formatAddress(peer));
         WebRequest web =
-                new WebRequest(request.method().name(), asked.path(), asked.parameters(), headers, body, known);
+                new WebRequest(request.method().name(), parsed.path(), parsed.parameters(), headers, body, known);
         Router.check(at.route(), web);
         HttpCall call = new HttpCall(web, at.names());
-        return at.route().operation().run(call).thenCompose(reply -> outcome(reply, call));
+        return at.route().handler().run(call).thenCompose(reply -> outcome(reply, call));
     }
 
-    private CallContext admitted(Criticality usual, CallContext told) {
-        door.ifPresent(loop -> loop.resume(usual));
-        return shared.front.admitted(told, arrivedNanos, peer);
+    private CallContext admitted(Criticality criticality, CallContext requested) {
+        gate.ifPresent(loop -> loop.resume(criticality));
+        return shared.admission.admitted(requested, arrivedNanos, peer);
     }
 
     private static CompletionStage<? extends Outcome> outcome(HttpReply reply, HttpCall call) {
@@ -276,11 +277,11 @@ final class Exchange {
                     .next(call.token(), Duration.ZERO)
                     .thenApply(first -> new Outcome.Streaming(streaming.events(), first));
         }
-        return CompletableFuture.completedFuture(new Outcome.Done((HttpReply.Whole) reply));
+        return CompletableFuture.completedFuture(new Outcome.Done((HttpReply.Complete) reply));
     }
 
     /** Renders an outcome as a response. Runs on the connection's event loop. */
-    WebResponse written(Outcome outcome) {
+    WebResponse render(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             try {
                 return done.reply().response().get();
@@ -310,12 +311,12 @@ final class Exchange {
         if (waits) {
             waits = false;
             long tookNanos = shared.ticker.getAsLong() - begunNanos;
-            door.ifPresent(loop -> loop.answered(waitsAs, tookNanos));
+            gate.ifPresent(loop -> loop.waitEnded(waitsAs, tookNanos));
         }
     }
 
     /** Releases the request's concurrency slot after the client has disconnected. */
-    void gone() {
+    void disconnected() {
         ended();
     }
 }

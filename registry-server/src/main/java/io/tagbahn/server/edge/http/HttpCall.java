@@ -14,9 +14,9 @@ import java.util.OptionalInt;
 /**
  * A routed request, with typed access to its parameters. Accessors throw {@link InvalidArgument} for invalid values.
  *
- * @param names the values of the route's path variables, in order
+ * @param pathVariables the values of the route's path variables, in order
  */
-public record HttpCall(WebRequest request, List<String> names) {
+public record HttpCall(WebRequest request, List<String> pathVariables) {
 
     static final String EVENTS = "text/event-stream";
 
@@ -25,8 +25,8 @@ public record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** Returns the first path variable. */
-    public String name() {
-        return names.get(0);
+    public String pathVariable() {
+        return pathVariables.get(0);
     }
 
     public Optional<String> parameter(String name) {
@@ -41,7 +41,7 @@ public record HttpCall(WebRequest request, List<String> names) {
         return request.parameters().getOrDefault(name, List.of());
     }
 
-    public String needed(String name) {
+    public String required(String name) {
         return parameter(name).orElseThrow(() -> new InvalidArgument(name, "missing"));
     }
 
@@ -136,7 +136,7 @@ public record HttpCall(WebRequest request, List<String> names) {
     }
 
     /** @throws UnsupportedBody if the body is not JSON or is compressed */
-    public void wantJson() {
+    public void requireJson() {
         if (!contentType().equals(Json.TYPE)) {
             throw new UnsupportedBody(contentType(), Json.TYPE);
         }

@@ -120,7 +120,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void arrived(int bytes) {
         long nowNanos = shared.ticker.getAsLong();
         reading = true;
-        if (decoder.isHeld()) {
+        if (decoder.isPaused()) {
             // A pipelined request: keep these bytes, and stop reading until the current request is done.
             channel.config().setAutoRead(false);
         } else if (state == State.HEAD && !begun) {
@@ -164,23 +164,23 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!begun) {
             begin(nowNanos);
         }
-        Exchange begins = new Exchange(shared, request, channel.remoteAddress());
-        exchange = begins;
+        Exchange started = new Exchange(shared, request, channel.remoteAddress());
+        exchange = started;
         keepAlive = HttpUtil.isKeepAlive(request) && !draining;
         if (request.decoderResult().isFailure()) {
-            answerAndClose(begins.undecodable(request.decoderResult().cause()));
+            respondAndClose(started.undecodable(request.decoderResult().cause()));
             return;
         }
-        begins.open(shared.door(channel.eventLoop()), nowNanos - unreadSinceNanos, nowNanos);
+        started.open(shared.gate(channel.eventLoop()), nowNanos - unreadSinceNanos, nowNanos);
         state = State.BODY;
         sinceNanos = nowNanos;
         bodyBytes = 0;
         long announced = HttpUtil.getContentLength(request, 0L);
-        begins.expect(announced);
+        started.expect(announced);
         boolean isLong = announced > DISCARDED_BYTES_MAX;
-        Optional<WebResponse> refusal = begins.refusal();
+        Optional<WebResponse> refusal = started.rejection();
         if (refusal.isPresent() && (isLong || HttpUtil.is100ContinueExpected(request))) {
-            answerAndClose(refusal.get());
+            respondAndClose(refusal.get());
         } else if (HttpUtil.is100ContinueExpected(request)) {
             channel.writeAndFlush(new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
@@ -188,43 +188,43 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void content(HttpContent content) {
-        Exchange present = exchange;
-        if (present == null) {
+        Exchange current = exchange;
+        if (current == null) {
             return;
         }
         if (content.decoderResult().isFailure()) {
-            answerAndClose(present.undecodable(content.decoderResult().cause()));
+            respondAndClose(current.undecodable(content.decoderResult().cause()));
             return;
         }
         int bytes = content.content().readableBytes();
         bodyBytes += bytes;
-        present.expect(bodyBytes);
+        current.expect(bodyBytes);
         // Received bytes extend the timeout, but not beyond now: otherwise a large body would buy hours of silence.
         sinceNanos += Math.min(shared.ticker.getAsLong() - sinceNanos, bytes * StallClock.NANOS_PER_BYTE_MAX);
-        boolean refused = present.refusal().isPresent();
+        boolean refused = current.rejection().isPresent();
         if (refused && bodyBytes > DISCARDED_BYTES_MAX) {
-            answerAndClose(present.refusal().get());
+            respondAndClose(current.rejection().get());
             return;
         }
-        if (!refused && bytes > 0 && !keep(content.content())) {
+        if (!refused && bytes > 0 && !buffer(content.content())) {
             return;
         }
         if (content instanceof LastHttpContent) {
-            decoder.hold();
+            decoder.pause();
             state = State.ANSWERING;
             begun = false;
-            present.run(wholeBody(), this::answered);
+            current.run(wholeBody(), this::onOutcome);
         }
     }
 
-    private boolean keep(ByteBuf bytes) {
+    private boolean buffer(ByteBuf bytes) {
         if (bodyBytes > shared.limits.bodyBytesMax()) {
-            answerAndClose(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
+            respondAndClose(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
             return false;
         }
         if (shared.counters.inboundBytes.addAndGet(bytes.readableBytes()) > shared.limits.inboundBytesMax()) {
             shared.counters.inboundBytes.addAndGet(-bytes.readableBytes());
-            answerAndClose(Exchange.full().response());
+            respondAndClose(Exchange.memoryExhausted().response());
             return false;
         }
         bytesHeld += bytes.readableBytes();
@@ -250,7 +250,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return ByteBuffer.wrap(bytes);
     }
 
-    private void letGoOfBody() {
+    private void releaseBody() {
         if (body != null) {
             body.release();
             body = null;
@@ -262,19 +262,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     // ------------------------------------------------------------ writing
 
     /** Receives a request's outcome on any thread. */
-    private void answered(Exchange of, Exchange.Outcome outcome) {
+    private void onOutcome(Exchange of, Exchange.Outcome outcome) {
         if (channel.eventLoop().inEventLoop()) {
-            answer(of, outcome);
+            respond(of, outcome);
             return;
         }
         try {
-            channel.eventLoop().execute(() -> answer(of, outcome));
+            channel.eventLoop().execute(() -> respond(of, outcome));
         } catch (RejectedExecutionException e) {
-            of.gone(); // The event loops have stopped, so the connection is closed.
+            of.disconnected(); // The event loops have stopped, so the connection is closed.
         }
     }
 
-    private void answer(Exchange of, Exchange.Outcome outcome) {
+    private void respond(Exchange of, Exchange.Outcome outcome) {
         if (state != State.ANSWERING || exchange != of) {
             return;
         }
@@ -283,8 +283,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             stream(of, streaming);
             return;
         }
-        WebResponse response = of.written(outcome);
-        letGoOfBody();
+        WebResponse response = of.render(outcome);
+        releaseBody();
         if (!keepAlive || draining) {
             keepAlive = false;
             send(of, response).addListener(ChannelFutureListener.CLOSE);
@@ -298,9 +298,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends a response and stops reading. */
-    private void answerAndClose(WebResponse response) {
+    private void respondAndClose(WebResponse response) {
         Exchange of = exchange;
-        letGoOfBody();
+        releaseBody();
         keepAlive = false;
         decoder.drop();
         state = State.CLOSING;
@@ -330,7 +330,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (response.status() != 204 && response.status() != 304) {
             http.headers().set(HttpHeaderNames.CONTENT_LENGTH, length);
         }
-        shared.counters.answered(response.status());
+        shared.counters.responded(response.status());
         shared.counters.outboundBytes.addAndGet(length);
         return channel.write(http).addListener(sent -> shared.counters.outboundBytes.addAndGet(-length));
     }
@@ -342,14 +342,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         more.forEach((name, value) -> http.headers().set(name, value));
         if (!keepAlive) {
             http.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        } else if (of != null && of.isOld()) {
+        } else if (of != null && of.isHttp10()) {
             http.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
     }
 
     private void stream(Exchange of, Exchange.Outcome.Streaming streaming) {
-        letGoOfBody();
-        boolean chunked = !of.isOld();
+        releaseBody();
+        boolean chunked = !of.isHttp10();
         keepAlive &= chunked;
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         headers(head, of, Map.of("x-accel-buffering", "no"));
@@ -357,17 +357,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (chunked) {
             head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
-        shared.counters.answered(200);
+        shared.counters.responded(200);
         channel.write(head);
         state = State.STREAMING;
-        EventStream begins = new EventStream(
-                channel, streaming.events(), shared.events, shared.waits(channel.eventLoop()), new Sink());
-        stream = begins;
+        EventStream started = new EventStream(
+                channel, streaming.events(), shared.events, shared.streamGroups(channel.eventLoop()), new Sink());
+        stream = started;
         shared.counters.streams.incrementAndGet();
         if (of.isHead() || draining) {
-            begins.end();
+            started.end();
         } else {
-            begins.begin(streaming.first());
+            started.begin(streaming.first());
         }
         flush();
     }
@@ -416,12 +416,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         try {
-            decoder.goOn(decoding);
+            decoder.resume(decoding);
         } catch (Exception e) {
             exceptionCaught(decoding, e);
             return;
         }
-        if (!decoder.isHeld() && !channel.config().isAutoRead()) {
+        if (!decoder.isPaused() && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
     }
@@ -436,11 +436,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext at) {
         if (channel.isWritable()) {
-            if (state == State.HEAD && decoder.isHeld()) {
+            if (state == State.HEAD && decoder.isPaused()) {
                 next();
                 flush();
             } else if (stream != null) {
-                stream.goOn();
+                stream.resume();
             }
         }
         at.fireChannelWritabilityChanged();
@@ -468,20 +468,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         } else if (state == State.HEAD
                 && begun
                 && forNanos > shared.limits.headTimeout().toNanos()) {
-            late("request headers were not received within " + shared.limits.headTimeout());
+            timeOut("request headers were not received within " + shared.limits.headTimeout());
         } else if (state == State.HEAD
                 && !begun
                 && forNanos > shared.limits.idleTimeout().toNanos()) {
             close("idle");
         } else if (state == State.BODY
                 && forNanos > shared.limits.stalledTimeout().toNanos()) {
-            late("request body is arriving too slowly");
+            timeOut("request body is arriving too slowly");
         }
     }
 
-    private void late(String why) {
+    private void timeOut(String why) {
         shared.counters.closed("late-request");
-        answerAndClose(Problems.Problem.of(408, "request-timeout", "Request timeout", why)
+        respondAndClose(Problems.Problem.of(408, "request-timeout", "Request timeout", why)
                 .response());
     }
 
@@ -493,9 +493,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext at) {
         endStream();
-        letGoOfBody();
+        releaseBody();
         if (exchange != null) {
-            exchange.gone();
+            exchange.disconnected();
         }
         state = State.CLOSING;
         at.fireChannelInactive();

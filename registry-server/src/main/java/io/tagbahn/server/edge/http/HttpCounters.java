@@ -21,11 +21,11 @@ final class HttpCounters {
     /** Bytes of responses not yet written to their sockets. */
     final AtomicLong outboundBytes = new AtomicLong();
 
-    private final Map<Integer, LongAdder> answers = new ConcurrentHashMap<>();
+    private final Map<Integer, LongAdder> responses = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> closed = new ConcurrentHashMap<>();
 
-    void answered(int status) {
-        answers.computeIfAbsent(status, first -> new LongAdder()).increment();
+    void responded(int status) {
+        responses.computeIfAbsent(status, first -> new LongAdder()).increment();
     }
 
     void closed(String reason) {
@@ -34,7 +34,7 @@ final class HttpCounters {
 
     HttpStats snapshot() {
         Map<Integer, Long> byStatus = new TreeMap<>();
-        answers.forEach((status, count) -> byStatus.put(status, count.sum()));
+        responses.forEach((status, count) -> byStatus.put(status, count.sum()));
         Map<String, Long> byReason = new TreeMap<>();
         closed.forEach((reason, count) -> byReason.put(reason, count.sum()));
         return new HttpStats(

@@ -102,14 +102,14 @@ public final class HttpServer implements AutoCloseable {
             InetSocketAddress bind,
             Router router,
             Consumer<CallContext> authenticator,
-            AdmissionController front,
+            AdmissionController admission,
             CallMeters meters,
             HttpLimits limits,
             InstantSource clock,
             Optional<TlsProvider> tls) {
         boolean isLocal = bind.getAddress() != null && bind.getAddress().isLoopbackAddress();
         return new HttpServer(
-                bind, new HttpShared(isLocal, router, authenticator, front, meters, limits, loops, clock, tls));
+                bind, new HttpShared(isLocal, router, authenticator, admission, meters, limits, loops, clock, tls));
     }
 
     /** Returns the bound address. */

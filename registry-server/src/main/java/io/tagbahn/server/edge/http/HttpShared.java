@@ -34,7 +34,7 @@ final class HttpShared {
 
     final Router router;
     final Consumer<CallContext> authenticator;
-    final AdmissionController front;
+    final AdmissionController admission;
     final HttpMeters meters;
     final HttpLimits limits;
     final EventLoops loops;
@@ -47,8 +47,8 @@ final class HttpShared {
 
     final SharedEvents events = new SharedEvents(ByteBufAllocator.DEFAULT);
 
-    private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopDoor>> doors = new FastThreadLocal<>();
-    private final FastThreadLocal<@Nullable StreamGroups> waits = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopGate>> gates = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable StreamGroups> streamGroups = new FastThreadLocal<>();
     private final InstantSource clock;
     private volatile Dated date = new Dated(-1, "");
     private final Object logLock = new Object();
@@ -59,7 +59,7 @@ final class HttpShared {
             boolean isLocal,
             Router router,
             Consumer<CallContext> authenticator,
-            AdmissionController front,
+            AdmissionController admission,
             CallMeters meters,
             HttpLimits limits,
             EventLoops loops,
@@ -71,29 +71,29 @@ final class HttpShared {
         this.router = router;
         this.authenticator = authenticator;
         this.meters = new HttpMeters(meters, router);
-        this.front = front;
+        this.admission = admission;
         this.limits = limits;
         this.loops = loops;
         this.ticker = loops.nanoTicker();
     }
 
     /** Returns the loop's admission gate. Must be called on that loop. */
-    Optional<AdmissionController.LoopDoor> door(EventLoop loop) {
-        Optional<AdmissionController.LoopDoor> door = doors.get();
-        if (door == null) {
-            door = front.at(loops.times(loop));
-            doors.set(door);
+    Optional<AdmissionController.LoopGate> gate(EventLoop loop) {
+        Optional<AdmissionController.LoopGate> gate = gates.get();
+        if (gate == null) {
+            gate = admission.newGate(loops.times(loop));
+            gates.set(gate);
         }
-        return door;
+        return gate;
     }
 
     /** Returns the loop's stream groups. Must be called on that loop. */
-    StreamGroups waits(EventLoop loop) {
-        StreamGroups ofLoop = waits.get();
+    StreamGroups streamGroups(EventLoop loop) {
+        StreamGroups ofLoop = streamGroups.get();
         if (ofLoop == null) {
             ofLoop = new StreamGroups(
                     loop, new StreamScheduler(loop, ticker, failure -> logFailure("event stream", failure)));
-            waits.set(ofLoop);
+            streamGroups.set(ofLoop);
         }
         return ofLoop;
     }

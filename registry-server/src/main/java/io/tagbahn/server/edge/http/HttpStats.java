@@ -7,7 +7,7 @@ import java.util.Map;
  * The HTTP port's statistics since it was opened.
  *
  * @param streamsOpen the event streams open now
- * @param answers responses by status code
+ * @param responses responses by status code
  * @param closed connections closed by the server, by reason
  */
 public record HttpStats(
@@ -16,5 +16,5 @@ public record HttpStats(
         long connectionsAccepted,
         long requests,
         long events,
-        Map<Integer, Long> answers,
+        Map<Integer, Long> responses,
         Map<String, Long> closed) {}

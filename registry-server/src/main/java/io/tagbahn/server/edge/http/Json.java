@@ -55,10 +55,10 @@ public final class Json {
     }
 
     static WebResponse ok(Part part) {
-        return answer(200, part, Map.of());
+        return response(200, part, Map.of());
     }
 
-    public static WebResponse answer(int status, Part part, Map<String, String> headers) {
+    public static WebResponse response(int status, Part part, Map<String, String> headers) {
         return new WebResponse(status, TYPE, bytes(part), headers);
     }
 }

@@ -213,7 +213,7 @@ public final class Problems {
     /**
      * Returns an error handler that replaces {@link NoPeersAvailable} with a default value and rethrows other errors.
      */
-    public static <T> Function<Throwable, T> whereNoPeers(T none) {
+    public static <T> Function<Throwable, T> ifNoPeers(T none) {
         return error -> {
             Throwable cause = error.getCause() == null ? error : error.getCause();
             if (cause instanceof NoPeersAvailable) {

@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
 final class RequestDecoder extends HttpRequestDecoder {
 
     private final IntConsumer arrived;
-    private boolean held;
+    private boolean paused;
     private boolean decoding;
     private boolean dropping;
 
@@ -52,7 +52,7 @@ final class RequestDecoder extends HttpRequestDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
-        if (!held) {
+        if (!paused) {
             super.decode(context, in, out);
         }
     }
@@ -66,21 +66,21 @@ final class RequestDecoder extends HttpRequestDecoder {
 
     /** Discards all further input. */
     void drop() {
-        held = true;
+        paused = true;
         dropping = true;
     }
 
-    boolean isHeld() {
-        return held;
+    boolean isPaused() {
+        return paused;
     }
 
-    void hold() {
-        held = true;
+    void pause() {
+        paused = true;
     }
 
     /** Resumes decoding, starting with the buffered input. */
-    void goOn(ChannelHandlerContext context) throws Exception {
-        held = false;
+    void resume(ChannelHandlerContext context) throws Exception {
+        paused = false;
         if (!decoding && !dropping) {
             channelRead(context, Unpooled.EMPTY_BUFFER);
             channelReadComplete(context);

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
  * @param method in upper case
  * @param template the path; a name in braces matches one segment
  * @param parameters the accepted query parameters; a name that ends in {@code *} is a prefix. Others are rejected
- * @param kind determines how admission control treats the requests
+ * @param operation determines how admission control treats the requests
  */
-public record Route(String method, String template, Set<String> parameters, Operation kind, Handler operation) {
+public record Route(String method, String template, Set<String> parameters, Operation operation, Handler handler) {
 
     /** Handles the requests of a route. Must not block. */
     @FunctionalInterface
@@ -27,7 +27,7 @@ public record Route(String method, String template, Set<String> parameters, Oper
         return List.of(template.substring(1).split("/", -1));
     }
 
-    boolean knows(String parameter) {
+    boolean accepts(String parameter) {
         return parameters.contains(parameter)
                 || parameters.stream()
                         .anyMatch(known -> known.endsWith("*")

@@ -19,7 +19,7 @@ public final class Router {
     private static final String ANY = "*";
 
     private final List<Route> all;
-    private final UnaryOperator<Route> served;
+    private final UnaryOperator<Route> decorator;
     private final Map<Integer, List<Entry>> byLength = new LinkedHashMap<>();
     private final Map<String, WebResource> mounted = new LinkedHashMap<>();
 
@@ -38,12 +38,12 @@ public final class Router {
     }
 
     /**
-     * @param served decorates each route and each request to a resource, for example with tracing
+     * @param decorator decorates each route and each request to a resource, for example with tracing
      * @throws IllegalArgumentException if two routes or two resources collide
      */
-    public Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> served) {
-        this.served = served;
-        all = routes.stream().map(served).toList();
+    public Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> decorator) {
+        this.decorator = decorator;
+        all = routes.stream().map(decorator).toList();
         Set<String> seen = new HashSet<>();
         for (Route route : all) {
             if (!seen.add(route.method() + " " + route.template())) {
@@ -66,17 +66,17 @@ public final class Router {
 
     /** Routes a request. HEAD is routed like GET. */
     public Found find(String method, RequestTarget target) {
-        String asked = method.equals("HEAD") ? "GET" : method;
+        String effectiveMethod = method.equals("HEAD") ? "GET" : method;
         Optional<WebResource> resource = resourceAt(target.path());
         if (resource.isPresent()) {
-            return new Found.At(served.apply(mounted(resource.get(), asked)), List.of());
+            return new Found.At(decorator.apply(mounted(resource.get(), effectiveMethod)), List.of());
         }
         Set<String> allowed = new TreeSet<>();
         Found found = null;
         for (Entry entry : byLength.getOrDefault(target.segments().size(), List.of())) {
             Optional<List<String>> names = names(entry.segments(), target.segments());
             if (names.isPresent()) {
-                if (entry.route().method().equals(asked) && found == null) {
+                if (entry.route().method().equals(effectiveMethod) && found == null) {
                     found = new Found.At(entry.route(), names.get());
                 }
                 allowed.add(entry.route().method());
@@ -105,8 +105,8 @@ public final class Router {
                 method,
                 resource.path(),
                 Set.of(ANY),
-                resource.mayBeRefused() ? Operation.RESOURCE : Operation.DIAGNOSTIC,
-                call -> resource.answer(call.request()).thenApply(response -> HttpReply.of(() -> response)));
+                resource.isSheddable() ? Operation.RESOURCE : Operation.DIAGNOSTIC,
+                call -> resource.handle(call.request()).thenApply(response -> HttpReply.of(() -> response)));
     }
 
     /** Returns the values of the path variables, or empty if the path does not match the template. */
@@ -129,7 +129,7 @@ public final class Router {
     /** @throws InvalidArgument if the request has a parameter that the route does not accept */
     static void check(Route route, WebRequest request) {
         for (String parameter : request.parameters().keySet()) {
-            if (!route.knows(parameter)) {
+            if (!route.accepts(parameter)) {
                 throw new InvalidArgument(
                         parameter,
                         route.parameters().isEmpty()

@@ -26,7 +26,7 @@ final class SharedEvents {
 
     private final ByteBufAllocator memory;
     /** In access order. */
-    private final LinkedHashMap<Key, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, CachedEvent> cache = new LinkedHashMap<>(16, 0.75f, true);
 
     private int bytes;
     private long sweeps;
@@ -37,7 +37,7 @@ final class SharedEvents {
     }
 
     /** An event's token, which is almost unique, and its content. */
-    private record Key(String token, Object told) {
+    private record Key(String token, Object content) {
         @Override
         public int hashCode() {
             return token.hashCode(); // hashing the content could be slow
@@ -45,15 +45,15 @@ final class SharedEvents {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof Key key && token.equals(key.token) && told.equals(key.told);
+            return other instanceof Key key && token.equals(key.token) && content.equals(key.content);
         }
     }
 
-    private static final class Kept {
+    private static final class CachedEvent {
         private final ByteBuf bytes;
         private long usedAt;
 
-        Kept(ByteBuf bytes, long usedAt) {
+        CachedEvent(ByteBuf bytes, long usedAt) {
             this.bytes = bytes;
             this.usedAt = usedAt;
         }
@@ -61,18 +61,18 @@ final class SharedEvents {
 
     /** Returns the encoded event. The caller must release the buffer. */
     ByteBuf bytes(Event event, Data data) {
-        Key key = new Key(event.token(), data.told());
+        Key key = new Key(event.token(), data.key());
         synchronized (this) {
-            Kept known = kept.get(key);
+            CachedEvent known = cache.get(key);
             if (known != null) {
                 known.usedAt = sweeps;
                 return known.bytes.retainedDuplicate();
             }
         }
-        return keep(key, written(event, data));
+        return store(key, encode(event, data));
     }
 
-    private ByteBuf written(Event event, Data data) {
+    private ByteBuf encode(Event event, Data data) {
         ByteBuffer json = Json.bytes(data.part());
         ByteBuf written = memory.directBuffer(json.remaining() + event.token().length() + 32);
         ByteBufUtil.writeUtf8(written, "id: " + event.token() + "\nevent: change\ndata: ");
@@ -81,21 +81,22 @@ final class SharedEvents {
         return written;
     }
 
-    private synchronized ByteBuf keep(Key key, ByteBuf written) {
+    private synchronized ByteBuf store(Key key, ByteBuf written) {
         int length = written.readableBytes();
-        if (closed || length > BYTES_MAX || kept.containsKey(key)) {
+        if (closed || length > BYTES_MAX || cache.containsKey(key)) {
             return written;
         }
-        kept.put(key, new Kept(written, sweeps));
+        cache.put(key, new CachedEvent(written, sweeps));
         bytes += length;
-        for (Iterator<Kept> eldest = kept.values().iterator(); kept.size() > EVENTS_MAX || bytes > BYTES_MAX; ) {
+        for (Iterator<CachedEvent> eldest = cache.values().iterator();
+                cache.size() > EVENTS_MAX || bytes > BYTES_MAX; ) {
             drop(eldest.next());
             eldest.remove();
         }
         return written.retainedDuplicate();
     }
 
-    private void drop(Kept dropped) {
+    private void drop(CachedEvent dropped) {
         bytes -= dropped.bytes.readableBytes();
         dropped.bytes.release();
     }
@@ -103,8 +104,8 @@ final class SharedEvents {
     /** Evicts the events that have not been used since the sweep before last. */
     synchronized void sweep() {
         sweeps++;
-        for (Iterator<Kept> each = kept.values().iterator(); each.hasNext(); ) {
-            Kept present = each.next();
+        for (Iterator<CachedEvent> each = cache.values().iterator(); each.hasNext(); ) {
+            CachedEvent present = each.next();
             if (sweeps - present.usedAt < 2) {
                 return; // the remaining events were used more recently
             }
@@ -115,13 +116,13 @@ final class SharedEvents {
 
     /** Returns the number of cached events. */
     synchronized int count() {
-        return kept.size();
+        return cache.size();
     }
 
     /** Releases all events and stops caching. */
     synchronized void close() {
         closed = true;
-        kept.values().forEach(this::drop);
-        kept.clear();
+        cache.values().forEach(this::drop);
+        cache.clear();
     }
 }

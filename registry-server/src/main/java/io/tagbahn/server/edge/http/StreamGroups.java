@@ -35,9 +35,9 @@ final class StreamGroups {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     private final EventLoop loop;
-    private final StreamScheduler turns;
+    private final StreamScheduler scheduler;
     /** The groups that are waiting. A group is absent while an event is being delivered to it. */
-    private final Map<Place, Group> waiting = new HashMap<>();
+    private final Map<Position, Group> waiting = new HashMap<>();
 
     private final Map<Waiter, Group> groups = new HashMap<>();
 
@@ -51,7 +51,7 @@ final class StreamGroups {
     }
 
     /** A stream's position. */
-    private record Place(Object question, String token) {}
+    private record Position(Object query, String token) {}
 
     /** Streams that advance together. */
     private static final class Group {
@@ -63,10 +63,10 @@ final class StreamGroups {
         }
     }
 
-    /** @param turns the scheduler of the same loop */
-    StreamGroups(EventLoop loop, StreamScheduler turns) {
+    /** @param scheduler the scheduler of the same loop */
+    StreamGroups(EventLoop loop, StreamScheduler scheduler) {
         this.loop = loop;
-        this.turns = turns;
+        this.scheduler = scheduler;
     }
 
     /** Delivers the events after the token to the waiter, until it declines or is removed. */
@@ -93,49 +93,49 @@ final class StreamGroups {
         if (group.members.isEmpty()) {
             return;
         }
-        Place place = new Place(group.events.question(), token);
-        Group there = waiting.putIfAbsent(place, group);
+        Position position = new Position(group.events.query(), token);
+        Group there = waiting.putIfAbsent(position, group);
         if (there == null) {
             long pauseNanos =
                     Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
-            loop.schedule(() -> turns.add(() -> ask(group, place)), pauseNanos, TimeUnit.NANOSECONDS);
+            loop.schedule(() -> scheduler.add(() -> poll(group, position)), pauseNanos, TimeUnit.NANOSECONDS);
         } else {
             group.members.forEach(member -> join(there, member));
         }
     }
 
-    private void ask(Group group, Place place) {
+    private void poll(Group group, Position position) {
         CompletionStage<Event> next;
         try {
-            next = group.events.source().next(Optional.of(place.token()), HEARTBEAT);
+            next = group.events.source().next(Optional.of(position.token()), HEARTBEAT);
         } catch (RuntimeException | Error e) { // otherwise the streams would wait forever
             next = CompletableFuture.failedFuture(e);
         }
-        next.whenComplete((event, error) -> turns.add(() -> {
-            waiting.remove(place);
+        next.whenComplete((event, error) -> scheduler.add(() -> {
+            waiting.remove(position);
             if (error == null) {
-                tell(group, event);
+                deliver(group, event);
             } else {
                 fail(group, error);
             }
         }));
     }
 
-    private void tell(Group group, Event event) {
+    private void deliver(Group group, Event event) {
         for (Waiter member : group.members) {
-            turns.add(() -> {
+            scheduler.add(() -> {
                 if (group.members.contains(member) && !member.arrived(event)) {
                     remove(member);
                 }
             });
         }
-        turns.add(() -> await(group, event.token()));
+        scheduler.add(() -> await(group, event.token()));
     }
 
     private void fail(Group group, Throwable failure) {
         for (Waiter member : List.copyOf(group.members)) {
             remove(member);
-            turns.add(() -> member.failed(failure));
+            scheduler.add(() -> member.failed(failure));
         }
     }
 }

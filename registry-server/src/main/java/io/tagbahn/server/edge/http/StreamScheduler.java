@@ -22,18 +22,18 @@ import java.util.function.LongSupplier;
 final class StreamScheduler {
 
     /** The maximum number of tasks per batch. */
-    static final int PIECES_MAX = 64;
+    static final int TASKS_MAX = 64;
 
     /** A batch starts no further task after this time. */
-    static final long TURN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+    static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final int PIECES_MIN = 3;
+    private static final int TASKS_MIN = 3;
 
     /** A batch grows by one task per this many queued, so that a change reaches 1,000 streams in 0.1 s. */
-    private static final int WAITING_PER_PIECE = 16;
+    private static final int BACKLOG_PER_TASK = 16;
 
     /** The pause after a batch. It is skipped after a full batch, because the backlog is large. */
-    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
     private final LongSupplier ticker;
@@ -54,11 +54,11 @@ final class StreamScheduler {
     }
 
     /** Queues a task to run on the loop, in order. The task is dropped if the loop has stopped. */
-    void add(Runnable piece) {
-        waiting.add(piece);
+    void add(Runnable task) {
+        waiting.add(task);
         if (isDue.compareAndSet(false, true)) {
             try {
-                loop.execute(this::turn);
+                loop.execute(this::runBatch);
             } catch (RejectedExecutionException stopped) {
                 waiting.clear(); // the loop's connections have closed with it
                 isDue.set(false);
@@ -66,24 +66,24 @@ final class StreamScheduler {
         }
     }
 
-    private void turn() {
+    private void runBatch() {
         long beganNanos = ticker.getAsLong();
-        int pieces = Math.min(PIECES_MAX, PIECES_MIN + waiting.size() / WAITING_PER_PIECE);
-        for (int i = 0; i < pieces && ticker.getAsLong() - beganNanos < TURN_NANOS_MAX; i++) {
-            Runnable piece = waiting.poll();
-            if (piece == null) {
+        int tasks = Math.min(TASKS_MAX, TASKS_MIN + waiting.size() / BACKLOG_PER_TASK);
+        for (int i = 0; i < tasks && ticker.getAsLong() - beganNanos < BATCH_NANOS_MAX; i++) {
+            Runnable task = waiting.poll();
+            if (task == null) {
                 break;
             }
             try {
-                piece.run();
+                task.run();
             } catch (RuntimeException | Error e) {
                 failed.accept(e);
             }
         }
         isDue.set(false);
         if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
-            boolean wasFull = pieces == PIECES_MAX || ticker.getAsLong() - beganNanos >= TURN_NANOS_MAX;
-            loop.schedule(this::turn, wasFull ? 0 : REST_NANOS, TimeUnit.NANOSECONDS);
+            boolean wasFull = tasks == TASKS_MAX || ticker.getAsLong() - beganNanos >= BATCH_NANOS_MAX;
+            loop.schedule(this::runBatch, wasFull ? 0 : PAUSE_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 }

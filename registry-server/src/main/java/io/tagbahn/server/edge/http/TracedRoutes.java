@@ -11,15 +11,15 @@ public final class TracedRoutes {
 
     /** Returns a route that runs each sampled request in a server span. */
     public static Route of(Route route, Tracing tracing) {
-        return new Route(route.method(), route.template(), route.parameters(), route.kind(), call -> {
+        return new Route(route.method(), route.template(), route.parameters(), route.operation(), call -> {
             Span span = tracing.answering(
                     route.method() + " " + route.template(),
                     call.request().context().traceParent());
             if (span == null) {
-                return route.operation().run(call);
+                return route.handler().run(call);
             }
             try {
-                return Span.within(span, () -> route.operation().run(call))
+                return Span.within(span, () -> route.handler().run(call))
                         .whenComplete((reply, error) -> span.end(error));
             } catch (RuntimeException e) {
                 span.end(e);

@@ -13,7 +13,7 @@ public interface WebResource {
      * Returns true if requests may be shed under overload. They are then shed first, together with listings and
      * watches.
      */
-    default boolean mayBeRefused() {
+    default boolean isSheddable() {
         return true;
     }
 
@@ -22,5 +22,5 @@ public interface WebResource {
      *
      * @return may fail with {@link io.tagbahn.model.RegistryException}, which is sent as problem details (RFC 9457)
      */
-    CompletionStage<WebResponse> answer(WebRequest request);
+    CompletionStage<WebResponse> handle(WebRequest request);
 }

@@ -53,7 +53,8 @@ final class CallSeries implements MultiCollector {
                             .build()));
             times.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
                     .labels(of.times())
-                    .classicHistogramBuckets(ClassicHistogramBuckets.of(CallMeters.Meter.ends(), meter.counts()))
+                    .classicHistogramBuckets(
+                            ClassicHistogramBuckets.of(CallMeters.Meter.bucketBounds(), meter.counts()))
                     .sum(meter.seconds())
                     .build());
         }

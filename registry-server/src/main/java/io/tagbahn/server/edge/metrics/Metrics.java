@@ -34,14 +34,14 @@ public final class Metrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
     /** The JVM and process metrics. Registering them takes about 100 ms. */
-    private final FutureTask<JvmGcMetrics> ofTheProcess = new FutureTask<>(this::addProcess);
+    private final FutureTask<JvmGcMetrics> jvmMetrics = new FutureTask<>(this::registerJvmMetrics);
 
     /** Registers the JVM metrics in the background, so that only the first scrape waits for them. */
     public Metrics() {
-        Threads.daemon("metrics-process", ofTheProcess).start();
+        Threads.daemon("metrics-process", jvmMetrics).start();
     }
 
-    private JvmGcMetrics addProcess() {
+    private JvmGcMetrics registerJvmMetrics() {
         JvmGcMetrics collections = new JvmGcMetrics();
         new ClassLoaderMetrics().bindTo(registry);
         new JvmInfoMetrics().bindTo(registry);
@@ -54,9 +54,9 @@ public final class Metrics implements AutoCloseable {
         return collections;
     }
 
-    private JvmGcMetrics process() {
+    private JvmGcMetrics awaitJvmMetrics() {
         try {
-            return ofTheProcess.get();
+            return jvmMetrics.get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot register JVM metrics", e.getCause());
         } catch (InterruptedException e) {
@@ -71,8 +71,8 @@ public final class Metrics implements AutoCloseable {
      * @param name the Prometheus name
      * @param labels alternating names and values
      */
-    public void gauge(String name, String meaning, Supplier<? extends Number> value, String... labels) {
-        Gauge.builder(name, value::get).description(meaning).tags(labels).register(registry);
+    public void gauge(String name, String help, Supplier<? extends Number> value, String... labels) {
+        Gauge.builder(name, value::get).description(help).tags(labels).register(registry);
     }
 
     /**
@@ -81,10 +81,10 @@ public final class Metrics implements AutoCloseable {
      * @param name the Prometheus name, without {@code _total}
      * @param labels alternating names and values
      */
-    public void counter(String name, String meaning, LongSupplier value, String... labels) {
+    public void counter(String name, String help, LongSupplier value, String... labels) {
         // Micrometer references the state object weakly, so pass this registry, which outlives the counter.
         FunctionCounter.builder(name, this, self -> value.getAsLong())
-                .description(meaning)
+                .description(help)
                 .tags(labels)
                 .register(registry);
     }
@@ -94,10 +94,10 @@ public final class Metrics implements AutoCloseable {
      *
      * @param name the Prometheus name, without {@code _info}
      */
-    public void info(String name, String meaning, String label, Supplier<String> text) {
+    public void info(String name, String help, String label, Supplier<String> text) {
         Collector collector = () -> InfoSnapshot.builder()
                 .name(name)
-                .help(meaning)
+                .help(help)
                 .dataPoint(InfoSnapshot.InfoDataPointSnapshot.builder()
                         .labels(Labels.of(label, text.get()))
                         .build())
@@ -112,20 +112,20 @@ public final class Metrics implements AutoCloseable {
 
     /** Writes all series in a format that Prometheus reads. */
     void write(String contentType, OutputStream out) throws IOException {
-        process();
+        awaitJvmMetrics();
         MetricSnapshots all = registry.getPrometheusRegistry().scrape();
         ExpositionFormats.init().findWriter(contentType).write(out, all);
     }
 
     /** Returns the reference table of Tagbahn's own series, in Markdown. */
     public String table() {
-        process();
+        awaitJvmMetrics();
         return SeriesTable.of(registry.getPrometheusRegistry().scrape());
     }
 
     @Override
     public void close() {
-        process().close();
+        awaitJvmMetrics().close();
         registry.close();
     }
 }

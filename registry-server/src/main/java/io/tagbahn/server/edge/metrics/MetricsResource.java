@@ -41,12 +41,12 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private static final int WAITING_MAX = 16;
 
     /** How long a scrape waits for the refresh before it uses the previous values. */
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(200);
 
     private static final int IDLE_SECONDS = 60;
 
     private final Metrics metrics;
-    private final Consumer<CallContext> entry;
+    private final Consumer<CallContext> authorizer;
     private final Supplier<CompletionStage<?>> refresh;
 
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
@@ -58,12 +58,12 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     /**
      * Creates the resource.
      *
-     * @param entry throws if the caller may not read metrics
+     * @param authorizer throws if the caller may not read metrics
      * @param refresh fetches the values owned by other threads; called before each scrape
      */
-    public MetricsResource(Metrics metrics, Consumer<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
+    public MetricsResource(Metrics metrics, Consumer<CallContext> authorizer, Supplier<CompletionStage<?>> refresh) {
         this.metrics = metrics;
-        this.entry = entry;
+        this.authorizer = authorizer;
         this.refresh = refresh;
         writer.allowCoreThreadTimeOut(true);
     }
@@ -75,12 +75,12 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     /** Metrics are needed most during overload. */
     @Override
-    public boolean mayBeRefused() {
+    public boolean isSheddable() {
         return false;
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> handle(WebRequest request) {
         if (!request.path().equals(path())) {
             throw new NotFound("no resource exists below " + path());
         }
@@ -88,17 +88,17 @@ public final class MetricsResource implements WebResource, AutoCloseable {
             return CompletableFuture.completedFuture(
                     new WebResponse(405, TEXT_TYPE, ByteBuffer.allocate(0), Map.of("allow", "GET, HEAD")));
         }
-        entry.accept(request.context());
+        authorizer.accept(request.context());
         String type = prefersOpenMetrics(request.header("accept").orElse("")) ? OPEN_METRICS_TYPE : TEXT_TYPE;
         CompletableFuture<?> fresh = refresh.get()
                 .handle((known, error) -> true)
                 .toCompletableFuture()
                 .copy()
-                .completeOnTimeout(true, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        return fresh.thenCompose(known -> written(type));
+                .completeOnTimeout(true, REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return fresh.thenCompose(known -> scrape(type));
     }
 
-    private CompletionStage<WebResponse> written(String type) {
+    private CompletionStage<WebResponse> scrape(String type) {
         try {
             return CompletableFuture.supplyAsync(() -> new WebResponse(200, type, text(type), Map.of()), writer);
         } catch (RejectedExecutionException e) {
@@ -108,7 +108,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     }
 
     private ByteBuffer text(String type) {
-        Text text = new Text(lastBytes + lastBytes / 16);
+        ResponseBuffer text = new ResponseBuffer(lastBytes + lastBytes / 16);
         try {
             metrics.write(type, text);
         } catch (IOException e) {
@@ -119,9 +119,9 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     }
 
     /** A presized buffer that is sent without copying, to keep garbage collection pauses down. */
-    private static final class Text extends ByteArrayOutputStream {
+    private static final class ResponseBuffer extends ByteArrayOutputStream {
 
-        Text(int bytesExpected) {
+        ResponseBuffer(int bytesExpected) {
             super(bytesExpected);
         }
 

@@ -35,7 +35,7 @@ final class CheckBody {
                 "hostHeader", () -> body.hostHeader = json.text(),
                 "grpcService", () -> body.grpcService = json.text(),
                 "portName", () -> body.portName = json.text(),
-                "tls", () -> body.tls = json.truth(),
+                "tls", () -> body.tls = json.bool(),
                 "intervalMillis", () -> body.intervalMillis = json.number(),
                 "timeoutMillis", () -> body.timeoutMillis = json.number(),
                 "up", () -> body.up = json.integer(),

@@ -110,22 +110,22 @@ final class InstanceBody {
         }
     }
 
-    private RegisterRequest request(Optional<String> inAddress) {
-        ServiceName name = new ServiceName(needed("service", service));
-        Host at = Host.parse(needed("host", host));
-        int mainPort = needed("port", port);
+    private RegisterRequest request(Optional<String> idInUrl) {
+        ServiceName name = new ServiceName(required("service", service));
+        Host at = Host.parse(required("host", host));
+        int mainPort = required("port", port);
         String named = id;
-        if (inAddress.isPresent() && named != null && !named.equals(inAddress.get())) {
+        if (idInUrl.isPresent() && named != null && !named.equals(idInUrl.get())) {
             throw new InvalidArgument("id", "differs from the id in the URL; omit it from the body");
         }
-        Optional<String> given = inAddress.or(() -> Optional.ofNullable(named));
+        Optional<String> given = idInUrl.or(() -> Optional.ofNullable(named));
         InstanceId instanceId = given.map(InstanceId::new).orElseGet(() -> InstanceId.of(name, at, mainPort));
         Instance instance =
                 new Instance(instanceId, name, at, mainPort, namedPorts, locality, weight, metadata, status, check);
         return new RegisterRequest(instance, tags, lease, mode, generation);
     }
 
-    private static <T> T needed(String field, @Nullable T value) {
+    private static <T> T required(String field, @Nullable T value) {
         if (value == null) {
             throw new InvalidArgument(field, "missing");
         }
@@ -137,7 +137,7 @@ final class InstanceBody {
         return JsonReader.read(bytes, json -> {
             LeaseList list = new LeaseList();
             json.object(Map.of("leases", () -> list.leases = json.list(TAGS_MAX, () -> lease(json))));
-            return needed("leases", list.leases);
+            return required("leases", list.leases);
         });
     }
 
@@ -170,24 +170,24 @@ final class InstanceBody {
                     }
                     lease.generation = number;
                 }));
-        return new LeaseRef(needed(at + ".instanceId", lease.id), needed(at + ".generation", lease.generation));
+        return new LeaseRef(required(at + ".instanceId", lease.id), required(at + ".generation", lease.generation));
     }
 
     /** A status override. */
-    record StatusWord(InstanceStatus status, Optional<String> reason) {}
+    record StatusChange(InstanceStatus status, Optional<String> reason) {}
 
     private static final class StatusBody {
         private @Nullable InstanceStatus status;
         private Optional<String> reason = Optional.empty();
     }
 
-    static StatusWord status(ByteBuffer bytes) {
+    static StatusChange status(ByteBuffer bytes) {
         return JsonReader.read(bytes, json -> {
             StatusBody body = new StatusBody();
             json.object(Map.of(
                     "status", () -> body.status = InstanceFilter.status("status", json.text()),
                     "reason", () -> body.reason = Optional.of(json.text())));
-            return new StatusWord(needed("status", body.status), body.reason);
+            return new StatusChange(required("status", body.status), body.reason);
         });
     }
 
@@ -196,7 +196,7 @@ final class InstanceBody {
         return JsonReader.read(bytes, json -> {
             TagList list = new TagList();
             json.object(Map.of("tags", () -> list.tags = json.list(TAGS_MAX, json::text)));
-            return needed("tags", list.tags);
+            return required("tags", list.tags);
         });
     }
 

@@ -47,7 +47,7 @@ record InstanceFilter(
         Map<String, String> metadata = new LinkedHashMap<>();
         for (String name : call.request().parameters().keySet()) {
             if (name.startsWith(METADATA)) {
-                metadata.put(name.substring(METADATA.length()), call.needed(name));
+                metadata.put(name.substring(METADATA.length()), call.required(name));
             }
         }
         return new InstanceFilter(
@@ -68,24 +68,24 @@ record InstanceFilter(
         }
     }
 
-    boolean lets(Instance instance) {
-        return lets(instance, instance.status());
+    boolean accepts(Instance instance) {
+        return accepts(instance, instance.status());
     }
 
-    /** @param holding the effective status, which may differ from the instance's own */
-    boolean lets(Instance instance, InstanceStatus holding) {
+    /** @param effectiveStatus the effective status, which may differ from the instance's own */
+    boolean accepts(Instance instance, InstanceStatus effectiveStatus) {
         Locality at = instance.locality();
         return (zone.isEmpty() || zone.equals(at.zone()))
                 && (region.isEmpty() || region.equals(at.region()))
                 && (node.isEmpty() || node.equals(at.node()))
-                && (status.isEmpty() || status.get() == holding)
+                && (status.isEmpty() || status.get() == effectiveStatus)
                 && metadata.entrySet().stream()
                         .allMatch(wanted ->
                                 wanted.getValue().equals(instance.metadata().get(wanted.getKey())));
     }
 
     List<InstanceView> of(List<InstanceView> peers) {
-        return ordered(peers.stream().filter(peer -> lets(peer.instance())).toList(), InstanceView::instance);
+        return ordered(peers.stream().filter(peer -> accepts(peer.instance())).toList(), InstanceView::instance);
     }
 
     /** Sorts nearest first if a locality was given; otherwise keeps the order. */

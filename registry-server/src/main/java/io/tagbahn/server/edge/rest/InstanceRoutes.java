@@ -82,7 +82,7 @@ final class InstanceRoutes {
     // ------------------------------------------------------------ registration
 
     private CompletionStage<HttpReply> register(HttpCall call) {
-        return registry.register(request(call, Optional.of(call.name())), call.context())
+        return registry.register(request(call, Optional.of(call.pathVariable())), call.context())
                 .thenApply(grant -> HttpReply.json(json -> JsonViews.grant(json, grant)));
     }
 
@@ -94,11 +94,11 @@ final class InstanceRoutes {
                         + PercentEncoding.encoded(request.instance().id().value()));
         return registry.register(request, call.context())
                 .thenApply(grant ->
-                        HttpReply.of(() -> Json.answer(201, json -> JsonViews.grant(json, grant), location)));
+                        HttpReply.of(() -> Json.response(201, json -> JsonViews.grant(json, grant), location)));
     }
 
     private static RegisterRequest request(HttpCall call, Optional<String> id) {
-        call.wantJson();
+        call.requireJson();
         return InstanceBody.read(call.request().body(), id);
     }
 
@@ -109,17 +109,18 @@ final class InstanceRoutes {
         // but is deregistered anyway, so that a delayed registration cannot bring it back.
         return registrations
                 .registration(id, call.context())
-                .thenApply(there -> true)
-                .exceptionally(InstanceRoutes::isThere)
-                .thenCompose(there -> registry.deregister(lease, call.context()).thenApply(done -> {
-                    if (!there) {
-                        throw new NotFound("instance " + id + " is not registered");
-                    }
-                    return HttpReply.nothing();
-                }));
+                .thenApply(existing -> true)
+                .exceptionally(InstanceRoutes::assumeExists)
+                .thenCompose(existing -> registry.deregister(lease, call.context())
+                        .thenApply(done -> {
+                            if (!existing) {
+                                throw new NotFound("instance " + id + " is not registered");
+                            }
+                            return HttpReply.noContent();
+                        }));
     }
 
-    private static boolean isThere(Throwable error) {
+    private static boolean assumeExists(Throwable error) {
         Throwable cause = error.getCause() == null ? error : error.getCause();
         if (cause instanceof NotFound || cause instanceof Unauthorized) {
             return cause instanceof Unauthorized;
@@ -131,23 +132,23 @@ final class InstanceRoutes {
     }
 
     private CompletionStage<HttpReply> setStatus(HttpCall call) {
-        call.wantJson();
-        InstanceBody.StatusWord word = InstanceBody.status(call.request().body());
-        return registry.setStatus(id(call), word.status(), word.reason(), call.context())
-                .thenApply(done -> HttpReply.nothing());
+        call.requireJson();
+        InstanceBody.StatusChange change = InstanceBody.status(call.request().body());
+        return registry.setStatus(id(call), change.status(), change.reason(), call.context())
+                .thenApply(done -> HttpReply.noContent());
     }
 
     // ------------------------------------------------------------ leases
 
     private CompletionStage<HttpReply> renew(HttpCall call) {
         InstanceId id = id(call);
-        LeaseRef lease = new LeaseRef(id, HttpCall.number("generation", call.needed("generation")));
+        LeaseRef lease = new LeaseRef(id, HttpCall.number("generation", call.required("generation")));
         return registry.heartbeat(List.of(lease), call.context()).thenCompose(result -> {
             if (!result.unknown().isEmpty()) {
                 throw new NotFound("unknown lease for instance " + id + "; register again");
             }
             return result.superseded().isEmpty()
-                    ? CompletableFuture.completedFuture(HttpReply.nothing())
+                    ? CompletableFuture.completedFuture(HttpReply.noContent())
                     : superseded(lease, call.context());
         });
     }
@@ -156,7 +157,7 @@ final class InstanceRoutes {
     private CompletionStage<HttpReply> superseded(LeaseRef lease, CallContext context) {
         return registrations
                 .registration(lease.instanceId(), context)
-                .handle((there, error) -> error == null ? there.generation() : lease.generation())
+                .handle((existing, error) -> error == null ? existing.generation() : lease.generation())
                 .thenApply(current -> {
                     throw new StaleGeneration(
                             "instance " + lease.instanceId() + " has been registered again by another process",
@@ -165,7 +166,7 @@ final class InstanceRoutes {
     }
 
     private CompletionStage<HttpReply> heartbeat(HttpCall call) {
-        call.wantJson();
+        call.requireJson();
         return registry.heartbeat(InstanceBody.leases(call.request().body()), call.context())
                 .thenApply(result -> HttpReply.json(json -> JsonViews.heartbeat(json, result)));
     }
@@ -181,7 +182,7 @@ final class InstanceRoutes {
                 .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
                 .thenApply(page -> HttpReply.json(json -> {
                     json.writeStartObject();
-                    JsonViews.list(json, "instances", kept(page, filter, service, tags), JsonViews::registered);
+                    JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
                     JsonViews.optional(json, "nextCursor", page.nextCursor());
                     json.writeBooleanField("degraded", page.degraded());
                     json.writeEndObject();
@@ -196,18 +197,18 @@ final class InstanceRoutes {
         }
     }
 
-    private static List<RegistrationView> kept(
+    private static List<RegistrationView> filtered(
             RegistrationsPage page, InstanceFilter filter, Optional<String> service, Set<String> tags) {
-        List<RegistrationView> kept = new ArrayList<>();
+        List<RegistrationView> filtered = new ArrayList<>();
         for (RegistrationView each : page.registrations()) {
             String name = each.instance().serviceName().value();
-            if (filter.lets(each.instance(), each.status())
+            if (filter.accepts(each.instance(), each.status())
                     && (service.isEmpty() || service.get().equals(name))
                     && (tags.isEmpty() || each.tags().containsAll(tags))) {
-                kept.add(each);
+                filtered.add(each);
             }
         }
-        return filter.ordered(kept, RegistrationView::instance);
+        return filter.ordered(filtered, RegistrationView::instance);
     }
 
     private CompletionStage<HttpReply> instance(HttpCall call) {
@@ -219,16 +220,16 @@ final class InstanceRoutes {
     private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
         List<String> tags = call.parameters("tag");
-        CompletionStage<DiscoverResult> found = discovery.discover(call.name(), call.context());
+        CompletionStage<DiscoverResult> found = discovery.discover(call.pathVariable(), call.context());
         if (!tags.isEmpty()) {
             found = found.thenCompose(peers -> discovery
                     .tagDiscover(tags, call.context())
-                    .exceptionally(Problems.whereNoPeers(new PeersByTag(Map.of(), false)))
+                    .exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), false)))
                     .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
         return found.thenApply(peers -> HttpReply.json(json -> {
             json.writeStartObject();
-            json.writeStringField("service", call.name());
+            json.writeStringField("service", call.pathVariable());
             JsonViews.peers(json, "instances", filter.of(peers.peers()));
             json.writeBooleanField("degraded", peers.degraded());
             json.writeEndObject();
@@ -256,7 +257,7 @@ final class InstanceRoutes {
     }
 
     private CompletionStage<HttpReply> lookupOfMany(HttpCall call) {
-        call.wantJson();
+        call.requireJson();
         return lookup(call, InstanceBody.tags(call.request().body()));
     }
 
@@ -265,16 +266,16 @@ final class InstanceRoutes {
         return discovery
                 .tagDiscover(tags, call.context())
                 .thenApply(found -> HttpReply.json(json -> {
-                    Map<String, List<InstanceView>> kept = new LinkedHashMap<>();
-                    found.peers().forEach((tag, peers) -> kept.put(tag, filter.of(peers)));
+                    Map<String, List<InstanceView>> filtered = new LinkedHashMap<>();
+                    found.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));
                     json.writeStartObject();
-                    JsonViews.byTag(json, kept);
+                    JsonViews.byTag(json, filtered);
                     json.writeBooleanField("degraded", found.degraded());
                     json.writeEndObject();
                 }));
     }
 
     private static InstanceId id(HttpCall call) {
-        return new InstanceId(call.name());
+        return new InstanceId(call.pathVariable());
     }
 }

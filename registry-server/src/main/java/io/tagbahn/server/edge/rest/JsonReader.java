@@ -69,14 +69,14 @@ final class JsonReader {
                 }
                 return read;
             } catch (JacksonException e) {
-                throw new InvalidArgument(reader.path(), said(e));
+                throw new InvalidArgument(reader.path(), describe(e));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e); // cannot happen with an in-memory body
         }
     }
 
-    private static String said(JacksonException e) {
+    private static String describe(JacksonException e) {
         String where = e.getLocation() == null
                 ? ""
                 : " (line " + e.getLocation().getLineNr() + ", column "
@@ -122,13 +122,13 @@ final class JsonReader {
     }
 
     /** Reads an object with arbitrary field names. */
-    <T> Map<String, T> map(int most, Value<T> value) throws IOException {
+    <T> Map<String, T> map(int max, Value<T> value) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         Map<String, T> map = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
-            if (map.size() == most) {
-                throw new InvalidArgument(path(), "must have at most " + most + " fields");
+            if (map.size() == max) {
+                throw new InvalidArgument(path(), "must have at most " + max + " fields");
             }
             parser.nextToken();
             map.put(name, value.read());
@@ -136,12 +136,12 @@ final class JsonReader {
         return map;
     }
 
-    <T> List<T> list(int most, Value<T> item) throws IOException {
+    <T> List<T> list(int max, Value<T> item) throws IOException {
         expect(JsonToken.START_ARRAY, "an array");
         List<T> list = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (list.size() == most) {
-                throw new InvalidArgument(path(), "must have at most " + most + " elements");
+            if (list.size() == max) {
+                throw new InvalidArgument(path(), "must have at most " + max + " elements");
             }
             list.add(item.read());
         }
@@ -153,7 +153,7 @@ final class JsonReader {
         return parser.getText();
     }
 
-    boolean truth() throws IOException {
+    boolean bool() throws IOException {
         if (parser.currentToken() != JsonToken.VALUE_TRUE && parser.currentToken() != JsonToken.VALUE_FALSE) {
             throw new InvalidArgument(path(), "must be true or false");
         }
@@ -173,9 +173,9 @@ final class JsonReader {
         return parser.getLongValue();
     }
 
-    private void expect(JsonToken token, String words) {
+    private void expect(JsonToken token, String expected) {
         if (parser.currentToken() != token) {
-            throw new InvalidArgument(path(), "must be " + words);
+            throw new InvalidArgument(path(), "must be " + expected);
         }
     }
 }

@@ -143,7 +143,7 @@ final class JsonViews {
         texts(json, "tags", registered.tags());
         json.writeNumberField("generation", registered.generation());
         json.writeNumberField("leaseMillis", registered.lease().toMillis());
-        json.writeNumberField("leaseLeftMillis", registered.left().toMillis());
+        json.writeNumberField("leaseLeftMillis", registered.remaining().toMillis());
         json.writeEndObject();
     }
 

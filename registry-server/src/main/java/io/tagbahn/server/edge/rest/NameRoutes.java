@@ -26,7 +26,7 @@ final class NameRoutes {
     private static final Set<String> PAGED = Set.of("prefix", "limit", "cursor");
 
     /** The maximum number of entry pages scanned for one page of service names. */
-    private static final int LOOKS_MAX = 20;
+    private static final int SCANS_MAX = 20;
 
     private static final int NAMES_DEFAULT = 1_000;
 
@@ -57,7 +57,7 @@ final class NameRoutes {
                         call.parameter("prefix").orElse(""),
                         limit,
                         call.parameter("cursor"),
-                        LOOKS_MAX,
+                        SCANS_MAX,
                         new NamesPage(List.of(), Optional.empty(), false),
                         call.context())
                 .thenApply(page -> page("services", page));
@@ -67,7 +67,7 @@ final class NameRoutes {
      * Scans entries until it has enough service names. Consumes each page completely, so that its cursor stays valid.
      */
     private CompletionStage<NamesPage> names(
-            String prefix, int limit, Optional<String> cursor, int looksLeft, NamesPage soFar, CallContext context) {
+            String prefix, int limit, Optional<String> cursor, int scansLeft, NamesPage soFar, CallContext context) {
         int wanted = limit - soFar.names().size();
         return discovery
                 .serviceNames(new NamesQuery(prefix, OptionalInt.of(wanted), cursor), context)
@@ -79,9 +79,9 @@ final class NameRoutes {
                         }
                     }
                     NamesPage both = new NamesPage(names, page.nextCursor(), soFar.degraded() || page.degraded());
-                    return names.size() >= limit || page.nextCursor().isEmpty() || looksLeft == 1
+                    return names.size() >= limit || page.nextCursor().isEmpty() || scansLeft == 1
                             ? CompletableFuture.completedFuture(both)
-                            : names(prefix, limit, page.nextCursor(), looksLeft - 1, both, context);
+                            : names(prefix, limit, page.nextCursor(), scansLeft - 1, both, context);
                 });
     }
 

@@ -44,12 +44,12 @@ final class NodeRoutes {
         return now(registry.status().ready() ? health(200, "ready") : health(503, "not ready"));
     }
 
-    private static HttpReply health(int status, String word) {
-        return HttpReply.of(() -> Json.answer(
+    private static HttpReply health(int status, String state) {
+        return HttpReply.of(() -> Json.response(
                 status,
                 json -> {
                     json.writeStartObject();
-                    json.writeStringField("status", word);
+                    json.writeStringField("status", state);
                     json.writeEndObject();
                 },
                 status == 503 ? Map.of("retry-after", "1") : Map.of()));
@@ -70,7 +70,7 @@ final class NodeRoutes {
     }
 
     private CompletionStage<HttpReply> owners(HttpCall call) {
-        String tag = call.needed("tag");
+        String tag = call.required("tag");
         return registry.owners(tag, call.context())
                 .thenApply(owners -> HttpReply.json(json -> {
                     json.writeStartObject();

@@ -61,7 +61,7 @@ final class PrometheusSdRoutes {
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartArray();
                     for (Instance instance : filter.ordered(found, Function.identity())) {
-                        if (filter.lets(instance)) {
+                        if (filter.accepts(instance)) {
                             target(json, instance, port);
                         }
                     }
@@ -77,13 +77,13 @@ final class PrometheusSdRoutes {
         }
         if (service.isPresent()) {
             return orNone(discovery.discover(service.get(), call.context()).thenApply(found -> {
-                checkWhole(found.degraded());
+                checkComplete(found.degraded());
                 return instances(found.peers());
             }));
         }
         if (!tags.isEmpty()) {
             return orNone(discovery.tagDiscover(tags, call.context()).thenApply(found -> {
-                checkWhole(found.degraded());
+                checkComplete(found.degraded());
                 Map<String, Instance> byId = new LinkedHashMap<>();
                 found.peers()
                         .values()
@@ -102,7 +102,7 @@ final class PrometheusSdRoutes {
     /**
      * Fails on a degraded result: the format cannot mark it as partial, so Prometheus would drop the missing targets.
      */
-    private static void checkWhole(boolean degraded) {
+    private static void checkComplete(boolean degraded) {
         if (degraded) {
             throw new NotReady("the targets may be incomplete or stale; retry later", Optional.empty());
         }
@@ -110,13 +110,13 @@ final class PrometheusSdRoutes {
 
     /** Maps "no instances" to an empty list. After an error, Prometheus would keep its old targets. */
     private static CompletionStage<List<Instance>> orNone(CompletionStage<List<Instance>> found) {
-        return found.exceptionally(Problems.whereNoPeers(List.of()));
+        return found.exceptionally(Problems.ifNoPeers(List.of()));
     }
 
     private CompletionStage<List<Instance>> all(
             Optional<String> cursor, int pagesLeft, List<Instance> soFar, CallContext context) {
         return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
-            checkWhole(page.degraded());
+            checkComplete(page.degraded());
             if (page.nextCursor().isPresent() && pagesLeft == 1) {
                 throw new InvalidArgument(
                         "service", "too many registrations for one response; filter by service or tag");

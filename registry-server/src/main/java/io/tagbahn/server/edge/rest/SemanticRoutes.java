@@ -35,11 +35,11 @@ final class SemanticRoutes {
     /** The parameters of a semantic query. */
     static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
 
-    private final SemanticService meaning;
+    private final SemanticService semantic;
     private final OntologyService ontologies;
 
-    SemanticRoutes(SemanticService meaning, OntologyService ontologies) {
-        this.meaning = meaning;
+    SemanticRoutes(SemanticService semantic, OntologyService ontologies) {
+        this.semantic = semantic;
         this.ontologies = ontologies;
     }
 
@@ -83,7 +83,7 @@ final class SemanticRoutes {
 
     private CompletionStage<HttpReply> matches(HttpCall call) {
         MatchQuery query = query(call);
-        return meaning.semanticDiscover(query, call.near(), call.context())
+        return semantic.semanticDiscover(query, call.near(), call.context())
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.matches(json, found, query.explain());
@@ -105,17 +105,17 @@ final class SemanticRoutes {
         boolean gzip = call.accepts(GZIP);
         return ontologies
                 .get(iri(call), gzip, call.context())
-                .thenApply(packed -> HttpReply.of(() -> {
-                    OntologyDocument document = packed.document();
+                .thenApply(encoded -> HttpReply.of(() -> {
+                    OntologyDocument document = encoded.document();
                     String tag = "\"" + document.info().contentHash()
-                            + (packed.contentEncoding().isPresent() ? "-gz" : "") + "\"";
+                            + (encoded.contentEncoding().isPresent() ? "-gz" : "") + "\"";
                     Map<String, String> headers = new LinkedHashMap<>(Map.of(
                             "etag", tag,
                             "vary", "accept-encoding",
                             "cache-control", "no-cache",
                             // The document is untrusted, so browsers must not run it as a page.
                             "content-security-policy", "sandbox; default-src 'none'"));
-                    packed.contentEncoding().ifPresent(encoding -> headers.put("content-encoding", encoding));
+                    encoded.contentEncoding().ifPresent(encoding -> headers.put("content-encoding", encoding));
                     if (call.request()
                             .header("if-none-match")
                             .filter(tag::equals)
@@ -140,10 +140,10 @@ final class SemanticRoutes {
     }
 
     private CompletionStage<HttpReply> remove(HttpCall call) {
-        return ontologies.remove(iri(call), call.context()).thenApply(done -> HttpReply.nothing());
+        return ontologies.remove(iri(call), call.context()).thenApply(done -> HttpReply.noContent());
     }
 
     private static Iri iri(HttpCall call) {
-        return new Iri(call.name());
+        return new Iri(call.pathVariable());
     }
 }

@@ -55,26 +55,26 @@ final class TokenRoutes {
     }
 
     private CompletionStage<HttpReply> create(HttpCall call) {
-        call.wantJson();
+        call.requireJson();
         return access.create(request(call.request().body()), call.context())
-                .thenApply(made -> HttpReply.of(() -> Json.answer(
+                .thenApply(created -> HttpReply.of(() -> Json.response(
                         201,
                         json -> {
                             json.writeStartObject();
-                            json.writeStringField("token", made.token());
+                            json.writeStringField("token", created.token());
                             json.writeFieldName("info");
-                            info(json, made.info());
-                            JsonViews.texts(json, "warnings", made.warnings());
+                            info(json, created.info());
+                            JsonViews.texts(json, "warnings", created.warnings());
                             json.writeEndObject();
                         },
                         Map.of(
                                 "location",
                                 TOKENS + "/"
-                                        + PercentEncoding.encoded(made.info().id())))));
+                                        + PercentEncoding.encoded(created.info().id())))));
     }
 
     private CompletionStage<HttpReply> revoke(HttpCall call) {
-        return access.revoke(call.name(), call.context())
+        return access.revoke(call.pathVariable(), call.context())
                 .thenApply(missing -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.texts(json, "notToldYet", missing);
@@ -105,7 +105,7 @@ final class TokenRoutes {
     }
 
     /** The fields of a token request, collected during parsing. */
-    private static final class Asked {
+    private static final class RequestFields {
         private final Set<Scope> scopes = EnumSet.noneOf(Scope.class);
         private List<String> names = List.of();
         private List<String> namePrefixes = List.of();
@@ -116,8 +116,8 @@ final class TokenRoutes {
     }
 
     private static TokenRequest request(ByteBuffer body) {
-        Asked asked = JsonReader.read(body, json -> {
-            Asked read = new Asked();
+        RequestFields fields = JsonReader.read(body, json -> {
+            RequestFields read = new RequestFields();
             json.object(Map.of(
                     "scopes", () -> read.scopes.addAll(json.list(ENTRIES_MAX, () -> scope(json))),
                     "limits",
@@ -131,10 +131,10 @@ final class TokenRoutes {
             return read;
         });
         return new TokenRequest(
-                asked.scopes,
-                new TokenLimits(asked.names, asked.namePrefixes, asked.tagPrefixes, asked.concepts),
-                asked.ttl,
-                asked.note);
+                fields.scopes,
+                new TokenLimits(fields.names, fields.namePrefixes, fields.tagPrefixes, fields.concepts),
+                fields.ttl,
+                fields.note);
     }
 
     private static Scope scope(JsonReader json) throws IOException {

@@ -51,17 +51,17 @@ final class WatchRoutes {
 
     private CompletionStage<HttpReply> watch(HttpCall call) {
         List<String> tags = call.parameters("tag");
-        boolean byMeaning = !call.parameters("concept").isEmpty()
+        boolean semantic = !call.parameters("concept").isEmpty()
                 || !call.parameters("statement").isEmpty();
-        if (tags.isEmpty() != byMeaning) {
+        if (tags.isEmpty() != semantic) {
             throw new InvalidArgument("tag", "give either tags, or one concept or statement");
         }
-        if (byMeaning) {
+        if (semantic) {
             MatchQuery query = SemanticRoutes.query(call);
             Optional<Locality> near = call.near();
-            return told(
+            return reply(
                     call,
-                    (token, wait, context) -> watches.watchMeaning(query, near, token, wait, context),
+                    (token, wait, context) -> watches.watchSemantic(query, near, token, wait, context),
                     query.explain());
         }
         for (String name : SemanticRoutes.QUERY) {
@@ -69,64 +69,65 @@ final class WatchRoutes {
                 throw new InvalidArgument(name, "does not apply to a tag watch");
             }
         }
-        return told(call, (token, wait, context) -> watches.watchTags(tags, token, wait, context), false);
+        return reply(call, (token, wait, context) -> watches.watchTags(tags, token, wait, context), false);
     }
 
-    private interface Question {
-        CompletionStage<WatchService.Told> ask(Optional<String> token, Optional<Duration> wait, CallContext context);
+    private interface Poll {
+        CompletionStage<WatchService.Update> next(Optional<String> token, Optional<Duration> wait, CallContext context);
     }
 
-    private static CompletionStage<HttpReply> told(HttpCall call, Question question, boolean explained) {
+    private static CompletionStage<HttpReply> reply(HttpCall call, Poll poll, boolean explained) {
         if (call.wantsEvents()) {
-            CallContext lasting = lasting(call);
+            CallContext streamContext = streamContext(call);
             return stream(
                     call,
-                    (token, wait) -> question.ask(token, Optional.of(wait), lasting)
-                            .thenApply(told -> new Events.Event(
-                                    told.token(),
-                                    isChange(told)
+                    (token, wait) -> poll.next(token, Optional.of(wait), streamContext)
+                            .thenApply(update -> new Events.Event(
+                                    update.token(),
+                                    isChange(update)
                                             ? Optional.of(new Events.Data(
-                                                    new Written(told, explained), json -> write(json, told, explained)))
+                                                    new EventKey(update, explained),
+                                                    json -> write(json, update, explained)))
                                             : Optional.empty())));
         }
-        return question.ask(call.token(), call.millis("waitMillis"), call.context())
-                .thenApply(told -> HttpReply.json(json -> write(json, told, explained)));
+        return poll.next(call.token(), call.millis("waitMillis"), call.context())
+                .thenApply(update -> HttpReply.json(json -> write(json, update, explained)));
     }
 
     /** The cache key of an event: everything that determines its JSON. */
-    private record Written(WatchService.Told told, boolean explained) {}
+    private record EventKey(WatchService.Update update, boolean explained) {}
 
-    private static boolean isChange(WatchService.Told told) {
-        return told.tags().isPresent() || told.meant().isPresent();
+    private static boolean isChange(WatchService.Update update) {
+        return update.tags().isPresent() || update.semantic().isPresent();
     }
 
-    private static void write(JsonGenerator json, WatchService.Told told, boolean explained) throws IOException {
+    private static void write(JsonGenerator json, WatchService.Update update, boolean explained) throws IOException {
         json.writeStartObject();
-        json.writeStringField("token", told.token());
-        json.writeBooleanField("changed", isChange(told));
-        if (told.tags().isPresent()) {
-            JsonViews.byTag(json, told.tags().get().peers());
-            json.writeBooleanField("degraded", told.tags().get().degraded());
+        json.writeStringField("token", update.token());
+        json.writeBooleanField("changed", isChange(update));
+        if (update.tags().isPresent()) {
+            JsonViews.byTag(json, update.tags().get().peers());
+            json.writeBooleanField("degraded", update.tags().get().degraded());
         }
-        if (told.meant().isPresent()) {
-            JsonViews.matches(json, told.meant().get(), explained);
+        if (update.semantic().isPresent()) {
+            JsonViews.matches(json, update.semantic().get(), explained);
         }
         json.writeEndObject();
     }
 
     /** Returns the context of a stream's polls. It drops the request's deadline, which does not limit the stream. */
-    private static CallContext lasting(HttpCall call) {
+    private static CallContext streamContext(HttpCall call) {
         return CallContext.NONE.withToken(call.context().token());
     }
 
     /** The grouping key of a stream: everything except the token that determines its next event. */
-    private record Asked(String path, Map<String, List<String>> parameters, CallContext context) {}
+    private record StreamKey(String path, Map<String, List<String>> parameters, CallContext context) {}
 
     private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
         parameters.remove("token"); // only the starting position
-        Asked asked = new Asked(call.request().path(), parameters, lasting(call));
-        return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(asked, source)));
+        StreamKey key = new StreamKey(call.request().path(), parameters, streamContext(call));
+        return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(key, source)));
     }
 
     // ------------------------------------------------------------ catalog
@@ -134,10 +135,10 @@ final class WatchRoutes {
     private CompletionStage<HttpReply> catalog(HttpCall call) {
         OptionalInt limit = call.integer("limit");
         if (call.wantsEvents()) {
-            CallContext lasting = lasting(call);
+            CallContext streamContext = streamContext(call);
             return stream(
                     call,
-                    (token, wait) -> watches.catalog(token, limit, Optional.of(wait), lasting)
+                    (token, wait) -> watches.catalog(token, limit, Optional.of(wait), streamContext)
                             .thenApply(page -> new Events.Event(
                                     page.token(),
                                     page.added().isEmpty() && page.removed().isEmpty() && !page.reset()

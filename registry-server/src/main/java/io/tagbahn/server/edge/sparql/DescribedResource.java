@@ -112,7 +112,7 @@ sealed interface DescribedResource {
                             sink.take(node, RegistryVocabulary.HEALTH_REASON, RegistryVocabulary.text(reason)));
             sink.take(node, RegistryVocabulary.GENERATION, RegistryVocabulary.integer(registered.generation()));
             sink.take(node, RegistryVocabulary.LEASE_SECONDS, seconds(registered.lease()));
-            sink.take(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registered.left())));
+            sink.take(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registered.remaining())));
             for (String tag : registered.tags()) {
                 sink.take(node, RegistryVocabulary.TAG, RegistryVocabulary.tag(tag));
             }

@@ -57,7 +57,7 @@ final class RegistryReader {
     synchronized RegistrySnapshot copy(CallContext context, Budget budget) {
         RegistrySnapshot known = last.get();
         long now = ticker.getAsLong();
-        long words = services.registry().operatorWords();
+        long words = services.registry().statusOverrideCount();
         if (known != null
                 && words == lastWords
                 && !terms.copyAge().isZero()

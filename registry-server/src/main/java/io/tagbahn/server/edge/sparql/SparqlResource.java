@@ -96,7 +96,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> handle(WebRequest request) {
         if (!request.path().equals(path())) {
             return CompletableFuture.failedFuture(new NotFound("nothing is found under " + request.path()));
         }

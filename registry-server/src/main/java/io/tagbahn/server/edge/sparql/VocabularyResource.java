@@ -37,7 +37,7 @@ public final class VocabularyResource implements WebResource {
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> handle(WebRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return CompletableFuture.completedFuture(new WebResponse(
                     405, "text/plain; charset=utf-8", StandardCharsets.UTF_8.encode("GET is answered"), ALLOWED));

@@ -12,7 +12,7 @@ final class AccessEdge {
 
     private AccessEdge() {}
 
-    static RpcService serviceOf(AccessService access, ThriftAdmission gate) {
+    static RpcService serviceOf(AccessService access, ThriftAdmission admission) {
         ThriftMethods service = new ThriftMethods();
         service.method(
                 "createToken",
@@ -21,14 +21,15 @@ final class AccessEdge {
                 Discovery.createToken_result::setSuccess,
                 (arguments, call) -> access.create(
                                 WireAccess.fromWire(arguments.getQuery()),
-                                gate.operating(arguments.getQuery().getContext(), call))
+                                admission.admittedWithAddress(
+                                        arguments.getQuery().getContext(), call))
                         .thenApply(WireAccess::toWire));
         service.method(
                 "listTokens",
                 Discovery.listTokens_args::new,
                 Discovery.listTokens_result::new,
                 Discovery.listTokens_result::setSuccess,
-                (arguments, call) -> access.list(gate.admitted(arguments.getContext(), call))
+                (arguments, call) -> access.list(admission.admitted(arguments.getContext(), call))
                         .thenApply(all -> all.stream().map(WireAccess::toWire).toList()));
         service.method(
                 "revokeToken",
@@ -37,7 +38,7 @@ final class AccessEdge {
                 Discovery.revokeToken_result::setSuccess,
                 (arguments, call) -> access.revoke(
                         arguments.getQuery().getId(),
-                        gate.operating(arguments.getQuery().getContext(), call)));
+                        admission.admittedWithAddress(arguments.getQuery().getContext(), call)));
         return service.build();
     }
 }

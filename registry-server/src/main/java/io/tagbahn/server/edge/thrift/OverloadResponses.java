@@ -26,7 +26,7 @@ final class OverloadResponses {
     /** The possible retry delays. They are few, so that each response can be encoded in advance. */
     private static final long[] WAITS_MILLIS = {100, 200, 500, 1_000, 2_000, 5_000};
 
-    private static final String WHY = AdmissionController.OVERLOADED_MESSAGE;
+    private static final String MESSAGE = AdmissionController.OVERLOADED_MESSAGE;
 
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
@@ -38,16 +38,16 @@ final class OverloadResponses {
     private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(Operation operation, Supplier<R> result) {
         this.criticality = operation.criticality().orElseThrow();
         this.feedsConcurrencyLimit = operation.feedsConcurrencyLimit();
-        this.elsewhere = ready(result, Signal.TRY_ELSEWHERE, Optional.empty());
+        this.elsewhere = response(result, Signal.TRY_ELSEWHERE, Optional.empty());
         for (long millis : WAITS_MILLIS) {
-            later.add(ready(result, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
+            later.add(response(result, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
         }
     }
 
-    private static <R extends TBase<R, F>, F extends TFieldIdEnum> Optional<EncodedResponse> ready(
+    private static <R extends TBase<R, F>, F extends TFieldIdEnum> Optional<EncodedResponse> response(
             Supplier<R> result, Signal signal, Optional<Duration> retryAfter) {
         R empty = result.get();
-        return Optional.of(new EncodedResponse(WireErrors.fail(empty, new Overloaded(WHY, signal, retryAfter))
+        return Optional.of(new EncodedResponse(WireErrors.fail(empty, new Overloaded(MESSAGE, signal, retryAfter))
                 .orElseThrow(() -> new IllegalArgumentException(empty + " does not declare Overloaded"))));
     }
 

@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 /** The Thrift methods for semantic queries and ontologies. */
 final class SemanticEdge {
 
-    private final SemanticService meaning;
+    private final SemanticService semantic;
     private final OntologyService ontologies;
-    private final ThriftAdmission door;
+    private final ThriftAdmission admission;
 
-    private SemanticEdge(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
-        this.meaning = meaning;
+    private SemanticEdge(SemanticService semantic, OntologyService ontologies, ThriftAdmission admission) {
+        this.semantic = semantic;
         this.ontologies = ontologies;
-        this.door = door;
+        this.admission = admission;
     }
 
-    static RpcService serviceOf(SemanticService meaning, OntologyService ontologies, ThriftAdmission door) {
-        SemanticEdge edge = new SemanticEdge(meaning, ontologies, door);
+    static RpcService serviceOf(SemanticService semantic, OntologyService ontologies, ThriftAdmission admission) {
+        SemanticEdge edge = new SemanticEdge(semantic, ontologies, admission);
         ThriftMethods service = new ThriftMethods();
         edge.addQueries(service);
         edge.addOntologies(service);
@@ -85,12 +85,12 @@ final class SemanticEdge {
                 Discovery.removeOntology_result::new,
                 (arguments, call) -> ontologies.remove(
                         WireOntology.iri(arguments.getQuery().getIri()),
-                        door.operating(arguments.getQuery().getContext(), call)));
+                        admission.admittedWithAddress(arguments.getQuery().getContext(), call)));
     }
 
     private CompletionStage<SemanticResult> semanticDiscover(SemanticQuery wire, RpcCall call) {
         MatchQuery query = WireSemantics.fromWire(wire);
-        return meaning.semanticDiscover(query, WireSemantics.near(wire), context(wire.getContext(), call))
+        return semantic.semanticDiscover(query, WireSemantics.near(wire), context(wire.getContext(), call))
                 .thenApply(found -> toWire(found, query.explain()));
     }
 
@@ -116,7 +116,7 @@ final class SemanticEdge {
                 query.getMediaType(),
                 Optional.ofNullable(query.getContentEncoding()),
                 query.isSetDryRun() && query.isDryRun());
-        return ontologies.put(put, door.operating(query.getContext(), call));
+        return ontologies.put(put, admission.admittedWithAddress(query.getContext(), call));
     }
 
     private CompletionStage<io.tagbahn.thrift.OntologyDocument> get(OntologyQuery query, RpcCall call) {
@@ -126,18 +126,18 @@ final class SemanticEdge {
         }
         return ontologies
                 .get(WireOntology.iri(query.getIri()), encoding.isPresent(), context(query.getContext(), call))
-                .thenApply(packed -> {
-                    OntologyDocument document = packed.document();
+                .thenApply(encoded -> {
+                    OntologyDocument document = encoded.document();
                     io.tagbahn.thrift.OntologyDocument wire = new io.tagbahn.thrift.OntologyDocument(
                             WireOntology.toWire(document.info()),
                             ByteBuffer.wrap(document.document()),
                             document.mediaType());
-                    packed.contentEncoding().ifPresent(wire::setContentEncoding);
+                    encoded.contentEncoding().ifPresent(wire::setContentEncoding);
                     return wire;
                 });
     }
 
     private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return door.admitted(wire, call);
+        return admission.admitted(wire, call);
     }
 }

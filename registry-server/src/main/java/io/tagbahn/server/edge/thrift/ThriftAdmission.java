@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** Applies admission control to Thrift calls. A shed call gets the {@code Overloaded} exception of its method. */
 public final class ThriftAdmission implements AdmissionHook {
 
-    private final AdmissionController front;
+    private final AdmissionController controller;
 
-    public ThriftAdmission(AdmissionController front) {
-        this.front = front;
+    public ThriftAdmission(AdmissionController controller) {
+        this.controller = controller;
     }
 
     @Override
     public PerLoop forLoop(LoopTimes times) {
-        return front.at(times).<PerLoop>map(LoopGate::new).orElse(PerLoop.OPEN);
+        return controller.newGate(times).<PerLoop>map(LoopHook::new).orElse(PerLoop.OPEN);
     }
 
     /**
@@ -32,39 +32,39 @@ public final class ThriftAdmission implements AdmissionHook {
      * @throws Overloaded see {@link AdmissionController#admitted}
      */
     CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return front.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
+        return controller.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
     }
 
     /** Like {@link #admitted}, and adds the caller's address for the audit log. */
-    CallContext operating(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return admitted(wire, call).withFrom(AdmissionController.shown(call.peer()));
+    CallContext admittedWithAddress(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return admitted(wire, call).withFrom(AdmissionController.formatAddress(call.peer()));
     }
 
-    private record LoopGate(AdmissionController.LoopDoor loop) implements PerLoop {
+    private record LoopHook(AdmissionController.LoopGate loop) implements PerLoop {
 
         @Override
         public Optional<EncodedResponse> reject(String method, long waitedNanos, long nowNanos) {
-            Optional<OverloadResponses> refusals = OverloadResponses.of(method);
-            if (refusals.isEmpty()) {
+            Optional<OverloadResponses> responses = OverloadResponses.of(method);
+            if (responses.isEmpty()) {
                 return Optional.empty();
             }
-            OverloadResponses of = refusals.get();
-            return loop.refusal(of.criticality(), waitedNanos, nowNanos)
-                    .flatMap(refused -> refused.elsewhere() ? of.elsewhere() : of.later(refused.waitMillis()));
+            OverloadResponses of = responses.get();
+            return loop.reject(of.criticality(), waitedNanos, nowNanos)
+                    .flatMap(rejection -> rejection.elsewhere() ? of.elsewhere() : of.later(rejection.waitMillis()));
         }
 
         @Override
         public void onWait(String method) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
-                    .ifPresent(of -> loop.waits(of.criticality()));
+                    .ifPresent(of -> loop.waitStarted(of.criticality()));
         }
 
         @Override
         public void onComplete(String method, long tookNanos) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
-                    .ifPresent(of -> loop.answered(of.criticality(), tookNanos));
+                    .ifPresent(of -> loop.waitEnded(of.criticality(), tookNanos));
         }
     }
 }

@@ -48,24 +48,24 @@ public final class ThriftEdge {
 
     private final RegistryService registry;
     private final DiscoveryService discovery;
-    private final ThriftAdmission door;
+    private final ThriftAdmission admission;
 
-    private ThriftEdge(Services services, ThriftAdmission door) {
+    private ThriftEdge(Services services, ThriftAdmission admission) {
         this.registry = services.registry();
         this.discovery = services.discovery();
-        this.door = door;
+        this.admission = admission;
     }
 
     /** Returns all methods of the public IDL. */
-    public static RpcService serviceOf(Services services, ThriftAdmission door) {
-        ThriftEdge edge = new ThriftEdge(services, door);
+    public static RpcService serviceOf(Services services, ThriftAdmission admission) {
+        ThriftEdge edge = new ThriftEdge(services, admission);
         ThriftMethods service = new ThriftMethods();
         edge.addWrites(service);
         edge.addReads(service);
         edge.addCluster(service);
-        return service.all(SemanticEdge.serviceOf(services.semantic(), services.ontologies(), door))
-                .all(WatchEdge.serviceOf(services.watches(), door))
-                .all(AccessEdge.serviceOf(services.access(), door))
+        return service.all(SemanticEdge.serviceOf(services.semantic(), services.ontologies(), admission))
+                .all(WatchEdge.serviceOf(services.watches(), admission))
+                .all(AccessEdge.serviceOf(services.access(), admission))
                 .build();
     }
 
@@ -189,11 +189,11 @@ public final class ThriftEdge {
                 id,
                 WireInstance.fromWire(query.getStatus()),
                 Optional.ofNullable(query.getReason()),
-                door.operating(query.getContext(), call));
+                admission.admittedWithAddress(query.getContext(), call));
     }
 
     private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return door.admitted(wire, call);
+        return admission.admitted(wire, call);
     }
 
     private static NamesQuery fromWire(ServiceNamesQuery query) {

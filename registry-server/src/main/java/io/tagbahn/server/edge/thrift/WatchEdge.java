@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class WatchEdge {
 
     private final WatchService watches;
-    private final ThriftAdmission door;
+    private final ThriftAdmission admission;
 
-    private WatchEdge(WatchService watches, ThriftAdmission door) {
+    private WatchEdge(WatchService watches, ThriftAdmission admission) {
         this.watches = watches;
-        this.door = door;
+        this.admission = admission;
     }
 
-    static RpcService serviceOf(WatchService watches, ThriftAdmission door) {
-        WatchEdge edge = new WatchEdge(watches, door);
+    static RpcService serviceOf(WatchService watches, ThriftAdmission admission) {
+        WatchEdge edge = new WatchEdge(watches, admission);
         ThriftMethods service = new ThriftMethods();
         service.method(
                 "catalog",
@@ -68,27 +68,27 @@ final class WatchEdge {
         CallContext context = context(query.getContext(), call);
         if (query.getTarget().isSetServiceTags()) {
             return watches.watchTags(query.getTarget().getServiceTags(), token, wait, context)
-                    .thenApply(told -> toWire(told, false));
+                    .thenApply(update -> toWire(update, false));
         }
         if (query.getTarget().isSetSemantic()) {
             SemanticQuery semantic = query.getTarget().getSemantic();
-            MatchQuery meant;
+            MatchQuery matchQuery;
             try {
-                meant = WireSemantics.fromWire(semantic);
+                matchQuery = WireSemantics.fromWire(semantic);
             } catch (InvalidArgument e) {
                 throw e.within("target.semantic");
             }
-            return watches.watchMeaning(meant, WireSemantics.near(semantic), token, wait, context)
-                    .thenApply(told -> toWire(told, meant.explain()));
+            return watches.watchSemantic(matchQuery, WireSemantics.near(semantic), token, wait, context)
+                    .thenApply(update -> toWire(update, matchQuery.explain()));
         }
         throw new InvalidArgument("target", "must set either serviceTags or semantic");
     }
 
-    private static WatchResult toWire(WatchService.Told told, boolean explained) {
-        boolean changed = told.tags().isPresent() || told.meant().isPresent();
-        WatchResult result = new WatchResult(told.token(), changed);
-        told.tags().ifPresent(found -> result.setTags(ThriftEdge.toWire(found)));
-        told.meant().ifPresent(found -> result.setSemantic(SemanticEdge.toWire(found, explained)));
+    private static WatchResult toWire(WatchService.Update update, boolean explained) {
+        boolean changed = update.tags().isPresent() || update.semantic().isPresent();
+        WatchResult result = new WatchResult(update.token(), changed);
+        update.tags().ifPresent(found -> result.setTags(ThriftEdge.toWire(found)));
+        update.semantic().ifPresent(found -> result.setSemantic(SemanticEdge.toWire(found, explained)));
         return result;
     }
 
@@ -97,6 +97,6 @@ final class WatchEdge {
     }
 
     private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return door.admitted(wire, call);
+        return admission.admitted(wire, call);
     }
 }

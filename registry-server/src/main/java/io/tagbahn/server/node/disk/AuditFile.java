@@ -60,7 +60,7 @@ public final class AuditFile implements Audit, AutoCloseable {
     }
 
     @Override
-    public void note(AuditEntry entry) {
+    public void record(AuditEntry entry) {
         String line = entry.toJson();
         auditLog.info("{}", line);
         try {

@@ -29,11 +29,11 @@ public final class AuditRouter implements Audit {
     }
 
     @Override
-    public void note(AuditEntry entry) {
+    public void record(AuditEntry entry) {
         if (entry.isDenied()) {
             noteDenied(entry);
         } else {
-            allowed.note(entry);
+            allowed.record(entry);
         }
     }
 
@@ -48,7 +48,7 @@ public final class AuditRouter implements Audit {
             return;
         }
         written++;
-        denied.note(dropped == 0 ? entry : entry.with("leftOutBefore", Long.toString(dropped)));
+        denied.record(dropped == 0 ? entry : entry.with("leftOutBefore", Long.toString(dropped)));
         dropped = 0;
     }
 }

@@ -77,7 +77,7 @@ final class StreamSchedulerTest {
             }
             socket.getOutputStream().write(1);
             sent.countDown();
-            assertThat(got(doneWhenRead)).isLessThan(2 * StreamScheduler.PIECES_MAX);
+            assertThat(got(doneWhenRead)).isLessThan(2 * StreamScheduler.TASKS_MAX);
         }
         CompletableFuture<Boolean> last = new CompletableFuture<>();
         turns.add(() -> last.complete(true));

@@ -44,8 +44,8 @@ class MetricsResourceTest {
     void answersThoughOthersNeverTellTheirNumbers() throws Exception {
         metrics.gauge("tagbahn_tests", "Something.", () -> 7);
         try (MetricsResource stuck = resource(context -> {}, CompletableFuture::new)) {
-            assertThat(stuck.mayBeRefused()).isFalse();
-            assertThat(text(stuck.answer(REQUEST))).contains("tagbahn_tests 7.0");
+            assertThat(stuck.isSheddable()).isFalse();
+            assertThat(text(stuck.handle(REQUEST))).contains("tagbahn_tests 7.0");
         }
     }
 
@@ -53,7 +53,7 @@ class MetricsResourceTest {
     void answersThoughOthersFail() throws Exception {
         try (MetricsResource failing =
                 resource(context -> {}, () -> CompletableFuture.failedFuture(new IllegalStateException("gone")))) {
-            assertThat(text(failing.answer(REQUEST))).contains("jvm_memory_used_bytes");
+            assertThat(text(failing.handle(REQUEST))).contains("jvm_memory_used_bytes");
         }
     }
 
@@ -71,9 +71,9 @@ class MetricsResourceTest {
         try (MetricsResource slow = resource(context -> {}, () -> CompletableFuture.completedFuture(true))) {
             List<CompletableFuture<WebResponse>> answers = new ArrayList<>();
             for (int i = 0; i < 17; i++) { // one that is written, and those that may wait
-                answers.add(slow.answer(REQUEST).toCompletableFuture());
+                answers.add(slow.handle(REQUEST).toCompletableFuture());
             }
-            assertThatThrownBy(() -> slow.answer(REQUEST).toCompletableFuture().join())
+            assertThatThrownBy(() -> slow.handle(REQUEST).toCompletableFuture().join())
                     .isInstanceOf(CompletionException.class)
                     .hasCauseInstanceOf(Overloaded.class);
             held.countDown();
@@ -90,7 +90,7 @@ class MetricsResourceTest {
                     throw new Unauthorized("not you");
                 },
                 () -> CompletableFuture.completedFuture(true))) {
-            assertThatThrownBy(() -> closed.answer(REQUEST)).isInstanceOf(Unauthorized.class);
+            assertThatThrownBy(() -> closed.handle(REQUEST)).isInstanceOf(Unauthorized.class);
         }
     }
 }

@@ -25,11 +25,11 @@ final class StaticFilesTest {
         Router.Found.At at = (Router.Found.At) routes.find("GET", RequestTarget.parse(path));
         WebRequest request = new WebRequest("GET", path, Map.of(), headers, ByteBuffer.allocate(0), CallContext.NONE);
         HttpReply reply = at.route()
-                .operation()
+                .handler()
                 .run(new HttpCall(request, at.names()))
                 .toCompletableFuture()
                 .join();
-        return ((HttpReply.Whole) reply).response().get();
+        return ((HttpReply.Complete) reply).response().get();
     }
 
     private static String text(WebResponse response) {
