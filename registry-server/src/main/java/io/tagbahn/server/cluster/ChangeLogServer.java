@@ -64,7 +64,7 @@ final class ChangeLogServer {
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, long untilNanos) {
 
         CompletableFuture<Boolean> woken = changes.next().toCompletableFuture();
-        ChangeLogs.Read read = changes.read(log, since, limit); // what came before the wait began
+        ChangeLogs.Read read = changes.read(log, since, limit); // catches changes made before the wait was registered
         long leftNanos = untilNanos - ticker.getAsLong();
         if (isWorthTelling(read, since) || leftNanos <= 0) {
             changes.forget(woken);

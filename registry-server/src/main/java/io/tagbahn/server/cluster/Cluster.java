@@ -43,9 +43,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A node's part in its cluster: what it holds, what the others hold, and the way there.
+ * The facade of this node's replication: it wires writes, reads, repair and ownership together. Thread-safe.
  *
- * <p>Reads and writes of a node that is by itself go straight to its own replica.
+ * <p>A single-node cluster reads and writes its local store directly. Features such as inference and tokens are built
+ * on top of this class, which knows none of them.
  */
 public final class Cluster implements AutoCloseable {
 
@@ -67,11 +68,11 @@ public final class Cluster implements AutoCloseable {
     private final HotKeys hot;
 
     /**
-     * Puts a node's part together; it begins with {@link #start}.
+     * Wires the parts. Nothing runs until {@link #start}.
      *
      * @param changeLogs of the store; closed with the cluster
      * @param connections to the other members; closed with the cluster
-     * @param random for the times of repairs
+     * @param random jitters anti-entropy rounds and retries
      */
     public Cluster(
             String self,
@@ -137,7 +138,7 @@ public final class Cluster implements AutoCloseable {
                 hints.count());
     }
 
-    /** This node as the others may ask it. */
+    /** Returns this node's own replica, which serves the calls of other nodes. */
     public Replica self() {
         return peers.self();
     }
@@ -146,12 +147,12 @@ public final class Cluster implements AutoCloseable {
         return state.view();
     }
 
-    /** Whether this node holds what it owns, and may be asked for it. */
+    /** Returns true once this node has the data it owns and serves reads. */
     public boolean isReady() {
         return view().isAlone() || state.isReady();
     }
 
-    /** Whether this node answers all questions from what it holds by itself. */
+    /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
         return view().isAlone() && !state.isUnsure();
     }
@@ -167,21 +168,21 @@ public final class Cluster implements AutoCloseable {
 
     // ------------------------------------------------------------ reads
 
-    /** What is registered under entries in canonical spelling. */
+    /** Looks up the instances under entries, which must be in canonical spelling. */
     public CompletionStage<LookupResult> find(List<String> entries, long deadlineNanos) {
         return find(entries, Set.of(), deadlineNanos);
     }
 
     /**
-     * What is registered under entries in canonical spelling.
+     * Looks up the instances under entries, which must be in canonical spelling.
      *
-     * @param preferred the nodes that are asked rather than others that are nearer, where they are owners
+     * @param preferred owners to ask before nearer ones
      */
     public CompletionStage<LookupResult> find(List<String> entries, Set<String> preferred, long deadlineNanos) {
         ClusterView asked = view();
         return find(entries, preferred, asked, deadlineNanos).thenCompose(found -> {
             ClusterView now = view();
-            // An owner may have left while it was asked; whoever took over can be asked by now.
+            // An owner may have left during the lookup. Retry with the owners of the new view.
             return found.degraded() && now != asked && deadlineNanos - ticker.getAsLong() > 0
                     ? find(entries, preferred, now, deadlineNanos)
                     : CompletableFuture.completedFuture(found);
@@ -193,27 +194,27 @@ public final class Cluster implements AutoCloseable {
         return HedgedLookup.of(entries, preferred, asked, peers, timer, times, hot, ticker, deadlineNanos);
     }
 
-    /** Entries in order, behind one of them, at most so many. */
+    /** Lists up to {@code limit} entries with a prefix, in order, starting after a given entry. */
     public CompletionStage<EntryPage> list(String prefix, Optional<String> after, int limit, long deadlineNanos) {
         return new EntryListing(view(), peers, prefix, after, limit, deadlineNanos).page();
     }
 
-    /** Records of registrations, in the order of their buckets and ids, at most so many, from a place on. */
+    /** Lists up to {@code limit} records from a cursor, ordered by bucket and instance id. */
     public CompletionStage<RecordList> records(ScanCursor from, int limit, long deadlineNanos) {
         return new RecordReader(state, peers).page(from, limit, deadlineNanos);
     }
 
-    /** The record of an instance; absent where it isn't registered. */
+    /** Returns the record of an instance, or empty if it is not registered. */
     public CompletionStage<Optional<Change.RecordCopy>> record(InstanceId id, long deadlineNanos) {
         return new RecordReader(state, peers).of(id, deadlineNanos);
     }
 
-    /** The comings and goings of entries. */
+    /** Returns a reader of the additions and removals of entries in the whole cluster. */
     public CatalogReader catalog() {
         return new CatalogReader(state, peers, changeLogs.readCharsMax());
     }
 
-    /** A feed of everything that changes answers; it reads nothing until it is wanted. */
+    /** Returns a feed of all changes that can affect a lookup. It is idle until it is requested. */
     public ChangeFeed feed(ChangeFeed.Listener listener) {
         return new ChangeFeed(state, peers, config.peerTimeout(), timer, ticker, listener);
     }

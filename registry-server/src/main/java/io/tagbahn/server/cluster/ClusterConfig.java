@@ -5,16 +5,16 @@ import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
 
 /**
- * How a node takes part in a cluster.
+ * Replication settings of a node.
  *
- * @param name of the cluster; nodes of others are refused
+ * @param name of the cluster; nodes of other clusters are rejected
  * @param replicas owners of each entry (k)
- * @param peerTimeout how long another node may take to answer a call
- * @param settle how long after a change of the ring nodes may still act on the one before
- * @param repairInterval how often what other nodes hold is compared
- * @param handover how long a node that leaves waits for others to take over
- * @param copyBytesMax bytes of what nodes copy in one message; a single record may be larger
- * @param hotPerSecond questions a second for one entry from which on they are spread over all its owners; 0 for never
+ * @param peerTimeout how long another node may take to respond to a call
+ * @param settle how long after a ring change nodes may still use the previous ring
+ * @param repairInterval mean time between anti-entropy rounds
+ * @param handover how long a leaving node waits for the others to copy its data
+ * @param copyBytesMax bytes of copies in one message; a single record may be larger
+ * @param hotPerSecond lookups per second above which reads of an entry rotate among all its owners; 0 disables this
  */
 public record ClusterConfig(
         String name,
@@ -26,7 +26,7 @@ public record ClusterConfig(
         int copyBytesMax,
         int hotPerSecond) {
 
-    /** Changes kept for a node that can't be told of them now. */
+    /** Maximum hints queued for one unreachable node. */
     static final int HINTS_PER_NODE_MAX = 10_000;
 
     static final Duration HINTS_KEPT = Duration.ofMinutes(5);
@@ -36,26 +36,27 @@ public record ClusterConfig(
 
     public ClusterConfig {
         if (replicas < 1 || replicas > Placement.REPLICAS_MAX) {
-            throw new IllegalArgumentException("replicas " + replicas + " is not within 1.." + Placement.REPLICAS_MAX);
+            throw new IllegalArgumentException(
+                    "replicas must be between 1 and " + Placement.REPLICAS_MAX + ", got " + replicas);
         }
         if (name.isEmpty() || name.length() > 128) {
-            throw new IllegalArgumentException("name '" + name + "' is not of 1..128 characters");
+            throw new IllegalArgumentException("name must have between 1 and 128 characters, got '" + name + "'");
         }
         positive("peerTimeout", peerTimeout);
         positive("settle", settle);
         positive("repairInterval", repairInterval);
         positive("handover", handover);
         if (copyBytesMax < 1) {
-            throw new IllegalArgumentException("copyBytesMax " + copyBytesMax + " < 1");
+            throw new IllegalArgumentException("copyBytesMax must be at least 1, got " + copyBytesMax);
         }
         if (hotPerSecond < 0) {
-            throw new IllegalArgumentException("hotPerSecond " + hotPerSecond + " < 0");
+            throw new IllegalArgumentException("hotPerSecond must be at least 0, got " + hotPerSecond);
         }
     }
 
     private static void positive(String name, Duration value) {
         if (value.isNegative() || value.isZero()) {
-            throw new IllegalArgumentException(name + " " + value + " is not above 0");
+            throw new IllegalArgumentException(name + " must be positive, got " + value);
         }
     }
 }

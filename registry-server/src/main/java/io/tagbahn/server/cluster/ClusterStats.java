@@ -2,16 +2,16 @@
 package io.tagbahn.server.cluster;
 
 /**
- * A node's part in its cluster, in numbers.
+ * A snapshot of this node's replication statistics. Counts are totals since the start.
  *
- * @param share of the ring that is its own, 0..1
- * @param members on the ring
- * @param isFilling whether some node is being filled with what it owns
- * @param isReady whether this node holds what it owns
- * @param repairs rounds of repair that were finished, in all
- * @param repairsFailed rounds that ended early, in all
- * @param repairedCopies copies that were sent, taken out or moved by them, in all
- * @param hintsWaiting changes that other nodes could not be told of yet
+ * @param share this node's share of the ring, from 0 to 1
+ * @param members nodes on the ring
+ * @param isFilling whether a ring change is in progress
+ * @param isReady whether this node has the data it owns
+ * @param repairs anti-entropy rounds that completed
+ * @param repairsFailed anti-entropy rounds that ended early
+ * @param repairedCopies copies that anti-entropy sent, removed or moved
+ * @param hintsWaiting hints queued for other nodes now
  */
 public record ClusterStats(
         double share,

@@ -44,10 +44,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** This node as a place where data is, for itself and for the others. */
+/** This node's replica. It serves the local coordinator and the calls of other nodes from the local store. */
 final class InProcessReplica implements Replica {
 
-    /** Holdings in one answer to a comparison; buckets beyond it are for the next one. */
+    /** Maximum instance digests in one anti-entropy response. Further buckets are left to the next round. */
     private static final int HOLDINGS_MAX = 20_000;
 
     private final String id;
@@ -56,7 +56,7 @@ final class InProcessReplica implements Replica {
     private final ChangeLogServer changeLogs;
     private final int copyBytesMax;
 
-    /** @param copyBytesMax bytes of copies in one answer; one alone may take more */
+    /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
     InProcessReplica(String id, LocalStore replica, Ownership state, ChangeLogServer changeLogs, int copyBytesMax) {
         this.id = id;
         this.replica = replica;
@@ -98,7 +98,7 @@ final class InProcessReplica implements Replica {
                     .thenApply(held ->
                             decided(held.map(InstanceSnapshot::generation).orElse(0L), held, List.of()));
         }
-        throw new IllegalArgumentException("unknown decision " + decision);
+        throw new IllegalArgumentException("unknown write request " + decision);
     }
 
     private WriteResponse decided(long generation, Optional<InstanceSnapshot> held, List<String> removed) {
@@ -132,14 +132,14 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
-        // What is covered has to be looked up first: what is filled in between would be missing.
+        // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         Coverage coverage = state.coverage();
         List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(entries.size());
         for (String entry : entries) {
             boolean whole = coverage.covers(entry);
             List<InstanceView> peers = new ArrayList<>(1);
             replica.forEachPeer(entry, peers::add);
-            // After that: what this node owns no more it may have let go of meanwhile.
+            // Check ownership after reading: an entry that this node no longer owns may have been dropped meanwhile.
             found.add(new LookupResponse.Found<>(peers, whole && state.view().ownsForWrites(entry)));
         }
         return CompletableFuture.completedFuture(new LookupResponse<>(state.node(), found));
@@ -153,7 +153,7 @@ final class InProcessReplica implements Replica {
         List<String> entries = new ArrayList<>();
         boolean[] more = new boolean[1];
         replica.visitEntries(prefix, after, entry -> {
-            // Where rings differ between nodes for a while, the asker may mean another one than this node reads.
+            // Filter by all write rings: while views differ, the caller may use another ring than our current one.
             if (check && !view.ownsForWrites(entry)) {
                 return true;
             }
@@ -182,7 +182,7 @@ final class InProcessReplica implements Replica {
     private static Optional<InvalidArgument> wrong(ScanCursor place) {
         return place.bucket() < 0 || place.bucket() >= Buckets.COUNT
                 ? Optional.of(new InvalidArgument(
-                        "place", "bucket " + place.bucket() + " is not within 0.." + (Buckets.COUNT - 1)))
+                        "place", "bucket must be between 0 and " + (Buckets.COUNT - 1) + ", got " + place.bucket()))
                 : Optional.empty();
     }
 
@@ -212,7 +212,7 @@ final class InProcessReplica implements Replica {
     public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
         if (buckets.length != Buckets.COUNT) {
             return CompletableFuture.failedFuture(
-                    new InvalidArgument("buckets", buckets.length + " are not " + Buckets.COUNT));
+                    new InvalidArgument("buckets", "must have " + Buckets.COUNT + " elements, got " + buckets.length));
         }
         ReplicaStatus node = state.node();
         Digests digests = state.view().digests();

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A node's view of the cluster, and its own replica of the data with the thread that owns it. */
+/**
+ * Leaderless replication of registrations on a consistent-hash ring. Start reading at
+ * {@link io.tagbahn.server.cluster.Cluster}.
+ *
+ * <p>An instance's <em>record</em> is stored on its three <em>homes</em>. A <em>posting</em> for each of its entries
+ * (its tags and its service name) is stored on that entry's <em>owners</em>.
+ *
+ * <p>The subpackages depend only downwards: {@code write}; {@code read} and {@code repair}; {@code ownership};
+ * {@code replica}; {@code view}. None of them knows inference, ontologies, tokens, quotas or health checks.
+ */
 @NullMarked
 package io.tagbahn.server.cluster;
 

@@ -35,21 +35,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node knows of meaning: its ontologies, the index over its tags, and the threads that match and compile, so
- * that neither holds up other calls.
+ * This node's inference engine: its ontologies, the index of its tags, and the threads that match and compile. The work
+ * has its own threads and queues, so that a wide query never delays a plain lookup. Thread-safe.
  */
 public final class InferenceEngine implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(InferenceEngine.class);
 
-    /** Questions that wait for a thread; more are refused. */
+    /** Capacity of the query queue. Further queries are shed. */
     private static final int QUESTIONS_WAITING_MAX = 2_000;
-    /** Documents that wait to be worked on; more are refused. */
+    /** Capacity of the queue of ontology tasks. Further tasks are rejected. */
     private static final int DOCUMENTS_WAITING_MAX = 100;
 
     private static final int THREADS_MAX = 4;
 
-    /** Many changes are worked into the index that much later: not while others still carry them out. */
+    /** Delay before a burst of changes is indexed, so that indexing does not compete with the writes themselves. */
     private static final Duration CATCH_UP_AFTER = Duration.ofMillis(100);
 
     private final Executor matchers;
@@ -66,7 +66,9 @@ public final class InferenceEngine implements AutoCloseable {
     private volatile long compiledNanos;
 
     /**
-     * @param answerBytesMax bytes of one answer
+     * Creates an engine with its own threads.
+     *
+     * @param answerBytesMax maximum size of one response
      */
     public InferenceEngine(
             OntologyTerms terms, OntologyFiles files, int processors, int answerBytesMax, LongSupplier ticker) {
@@ -97,7 +99,7 @@ public final class InferenceEngine implements AutoCloseable {
                 ticker);
     }
 
-    /** Everything is done by these executors; the second one keeps the order of its tasks. */
+    /** Creates an engine on the given executors. The second must run its tasks in order. */
     public InferenceEngine(
             OntologyTerms terms,
             OntologyFiles files,
@@ -144,11 +146,11 @@ public final class InferenceEngine implements AutoCloseable {
                 compiledNanos);
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it but how long others wait
+    @SuppressWarnings("ThreadPriorityCheck") // the priority affects only latency, not correctness
     private static ExecutorService threads(String name, int count, int waitingMax) {
         return new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waitingMax), task -> {
             Thread thread = Threads.daemon(name, task);
-            // Seconds of work, beside lookups that take microseconds. The launcher has the JVM heed it.
+            // This work can take seconds, while lookups take microseconds. The launcher enables thread priorities.
             thread.setPriority(Thread.MIN_PRIORITY);
             return thread;
         });
@@ -157,12 +159,12 @@ public final class InferenceEngine implements AutoCloseable {
     /**
      * Loads the persisted ontologies.
      *
-     * @throws java.io.UncheckedIOException where it can't be found out what is kept
+     * @throws java.io.UncheckedIOException if they cannot be listed
      */
     public void start() {
         shelf.load().whenComplete((done, error) -> {
             if (error != null) {
-                log.error("the node has no ontologies and does not infer", error);
+                log.error("could not load the ontologies; this node cannot run inference", error);
             }
         });
     }
@@ -176,7 +178,7 @@ public final class InferenceEngine implements AutoCloseable {
         return shelf;
     }
 
-    /** What is in force for answers. */
+    /** Returns the closure that queries currently use. */
     public Closure closure() {
         return index.closure();
     }
@@ -185,7 +187,7 @@ public final class InferenceEngine implements AutoCloseable {
         return answerBytesMax;
     }
 
-    /** Has something done by the threads that match. */
+    /** Runs work on the matching threads. Fails with {@link Overloaded} if their queue is full. */
     public <T> CompletionStage<T> submit(Supplier<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         questions.increment();
@@ -196,7 +198,7 @@ public final class InferenceEngine implements AutoCloseable {
                 } catch (RegistryException e) {
                     done.completeExceptionally(e);
                 } catch (RuntimeException | Error e) {
-                    // An error as well: nobody else would tell the one who waits.
+                    // Catch errors too, or the caller would wait forever.
                     log.error("matching failed", e);
                     done.completeExceptionally(new RegistryFault("matching failed", e));
                 }
@@ -204,23 +206,27 @@ public final class InferenceEngine implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             questionsRefused.increment();
             done.completeExceptionally(new Overloaded(
-                    "too many questions wait for an answer by meaning", Signal.TRY_ELSEWHERE, Optional.empty()));
+                    "semantic query queue is full (" + QUESTIONS_WAITING_MAX + "); retry on another node",
+                    Signal.TRY_ELSEWHERE,
+                    Optional.empty()));
         }
         return done;
     }
 
-    /** The index with all that has been written. */
+    /** Returns the index, with all earlier writes applied. */
     TagIndex index() {
         return index.current();
     }
 
-    /** What a tag brings to an answer, where it brings something. */
+    /** Collects the result for each matching tag. */
     interface Visitor {
-        /** @return whether the tag counts as a match */
+        /** @return true if the tag counts towards the query's limit */
         boolean visit(Match match);
     }
 
-    /** Matches that count, at most as many as the query wants; what doesn't count doesn't use up the limit. */
+    /**
+     * Returns up to the query's limit of matches that the visitor accepts. Rejected matches do not use up the limit.
+     */
     static MatchResult counting(TagIndex index, MatchQuery query, Visitor visitor) {
         int asked = query.limit();
         MatchResult result = index.match(query);
@@ -245,8 +251,7 @@ public final class InferenceEngine implements AutoCloseable {
     InvalidArgument tooLong() {
         return new InvalidArgument(
                 "limit",
-                "the answer would be longer than " + answerBytesMax
-                        + " bytes, which is the most that this node sends: ask for fewer matches");
+                "the response would exceed this node's limit of " + answerBytesMax + " bytes; request fewer matches");
     }
 
     @Override

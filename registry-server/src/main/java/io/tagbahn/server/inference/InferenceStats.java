@@ -2,14 +2,14 @@
 package io.tagbahn.server.inference;
 
 /**
- * What a node does about meaning, in numbers.
+ * A snapshot of this node's inference statistics. Counts are totals since the start.
  *
- * @param ontologies in force
- * @param questions begun, of callers and of other nodes, in all
- * @param questionsRefused because too many waited, in all
- * @param questionsWaiting for a thread, at present
- * @param compilations of the closure into the index, in all
- * @param compiledNanos how long the last one took; 0 before the first
+ * @param ontologies active ontologies
+ * @param questions queries submitted, by clients and by other nodes
+ * @param questionsRefused queries shed because the queue was full
+ * @param questionsWaiting queries in the queue now
+ * @param compilations rebuilds of the index for a new closure
+ * @param compiledNanos duration of the last rebuild; 0 before the first
  */
 public record InferenceStats(
         int ontologies,

@@ -19,20 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index over the entries of a store, under the closure in force.
+ * Keeps the tag index up to date with the store, lazily. Thread-safe.
  *
- * <p>The thread that writes only notes what has changed. Whoever asks next brings the index up to date first, so that
- * every answer knows all that was written before the question; where many changes wait, an executor does it a moment
- * later, when the calls that made them have their answers. What waits is at most one note for each entry, and the last changes as they came.
+ * <p>The writer only journals added and removed entries, so registration does no inference. The next query applies the
+ * journal first, and so sees every earlier write. A large backlog is applied in the background, shortly after the
+ * writes have completed. The backlog is bounded by one pending change per entry plus the journal.
  */
 public final class LiveIndex implements EntryListener {
 
     private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
 
-    /** Changes that are left for the next question; more are worked in soon. */
+    /** Maximum changes left for the next query. A larger backlog is applied in the background. */
     private static final int NOTED_MAX = 512;
 
-    /** Entries in the journal beyond which the writer itself makes notes of them, as nobody else has come to it. */
+    /** Journal length above which the writer itself compacts the journal into the pending changes. */
     static final int JOURNAL_MAX = 16_384;
 
     private final Executor soon;
@@ -40,10 +40,10 @@ public final class LiveIndex implements EntryListener {
     private final Function<String, Tag> reading;
     private final Object notes = new Object();
     private final Object work = new Object();
-    /** What is there (true) or gone (false) since the index was made; guarded by {@code notes}. */
+    /** Entries added (true) or removed (false) since the index was built. Guarded by {@code notes}. */
     private Map<String, Boolean> noted = new LinkedHashMap<>();
 
-    /** What came after that, in its order; guarded by {@code notes}. */
+    /** Later changes, in order. Guarded by {@code notes}. */
     private List<Step> journal = new ArrayList<>();
 
     private int journaled;
@@ -53,20 +53,20 @@ public final class LiveIndex implements EntryListener {
     private volatile boolean behind;
     private volatile boolean catchingUp;
     private volatile TagIndex index;
-    /** What was worked in while another closure is being prepared; guarded by {@code work}. */
+    /** Changes applied while the index is being rebuilt for another closure. Guarded by {@code work}. */
     private @Nullable Map<String, Boolean> since;
 
     /**
-     * An index of nothing.
+     * Creates an empty index.
      *
-     * @param soon runs what is short after a moment
-     * @param executor catches up where much has changed; may refuse
+     * @param soon runs a short task after a delay
+     * @param executor applies large backlogs; may reject tasks
      */
     public LiveIndex(Closure closure, Executor soon, Executor executor) {
         this(closure, soon, executor, Tag::parse);
     }
 
-    /** @param reading makes tags of entries, or fails */
+    /** @param reading parses an entry as a tag */
     LiveIndex(Closure closure, Executor soon, Executor executor, Function<String, Tag> reading) {
         this.soon = soon;
         this.reading = reading;
@@ -86,7 +86,7 @@ public final class LiveIndex implements EntryListener {
 
     @Override
     public void touched(List<String> entries) {
-        // Who carries a tag is looked up when it is asked for.
+        // The index holds no instances. They are looked up at query time.
     }
 
     private void note(List<String> entries, boolean there) {
@@ -124,11 +124,13 @@ public final class LiveIndex implements EntryListener {
                 current();
             });
         } catch (RejectedExecutionException e) {
-            catchingUp = false; // the next question does it
+            catchingUp = false; // the next query catches up
         }
     }
 
-    /** The index with all that was written before the call. Takes as long as what has changed since the last call asks. */
+    /**
+     * Returns the index with all earlier writes applied. The cost is proportional to the changes since the last call.
+     */
     public TagIndex current() {
         if (!behind) {
             return index;
@@ -155,7 +157,7 @@ public final class LiveIndex implements EntryListener {
         }
     }
 
-    /** What can't be worked in stays noted, under what was noted since. */
+    /** Applies changes. If that fails they stay pending, and newer changes take precedence over them. */
     private TagIndex appliedOrKept(Map<String, Boolean> changes) {
         boolean isDone = false;
         try {
@@ -177,7 +179,7 @@ public final class LiveIndex implements EntryListener {
         List<String> removed = new ArrayList<>();
         changes.forEach((entry, there) -> {
             if (index.holds(entry) == there) {
-                return; // it went and came back, or is a name
+                return; // removed and added again, or a plain name
             }
             try {
                 if (!there) {
@@ -186,7 +188,7 @@ public final class LiveIndex implements EntryListener {
                     added.add(entry);
                 }
             } catch (InvalidArgument e) {
-                log.debug("left out an entry that is no tag", e);
+                log.debug("skipped an entry that is not a tag", e);
             }
         });
         return index.withSpellings(added, removed);
@@ -197,12 +199,12 @@ public final class LiveIndex implements EntryListener {
         return !(tag instanceof ServiceName) && tag.spelling().equals(entry);
     }
 
-    /** What questions are answered under. */
+    /** Returns the closure that queries currently use. */
     public Closure closure() {
         return index.closure();
     }
 
-    /** Puts the index under another closure; meanwhile questions are answered under the one before. */
+    /** Rebuilds the index for a new closure beside the one in use, catches it up, and swaps it in. */
     public void compile(Closure closure) {
         TagIndex before;
         synchronized (work) {
@@ -218,7 +220,7 @@ public final class LiveIndex implements EntryListener {
             }
         } finally {
             synchronized (work) {
-                since = null; // also where it failed: else it would grow for ever
+                since = null; // also after a failure, or the map would grow forever
             }
         }
     }

@@ -25,10 +25,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** This node as a place where tags are matched, for itself and for the others. */
+/** Matches queries against this node's own tags, for the local coordinator and for other nodes. */
 public final class LocalMatcher implements InferencePeer {
 
-    /** What a match takes besides its texts and instances. */
+    /** An upper bound on a match's encoded size without its strings and instances. */
     private static final int MATCH_BYTES = 64;
 
     private static final int TEXT_BYTES = 8;
@@ -56,18 +56,19 @@ public final class LocalMatcher implements InferencePeer {
     public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
         if (!ontologiesReady.getAsBoolean()) {
             return CompletableFuture.failedFuture(
-                    new NotReady("the node is still getting its ontologies", Optional.of(Duration.ofSeconds(1))));
+                    new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
         return meaning.submit(() -> {
             if (deadlineNanos - ticker.getAsLong() <= 0) {
-                throw new Overloaded("the call waited past its deadline", Signal.TRY_ELSEWHERE, Optional.empty());
+                throw new Overloaded(
+                        "the deadline passed in the semantic query queue", Signal.TRY_ELSEWHERE, Optional.empty());
             }
             return matched(question);
         });
     }
 
     private MatchResponse<InstanceView> matched(MatchRequest question) {
-        // What is covered has to be looked up first: what is filled in between would be missing.
+        // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         Coverage coverage = state.coverage();
         ReplicaStatus node = state.node();
         ClusterView view = state.view();
@@ -80,7 +81,7 @@ public final class LocalMatcher implements InferencePeer {
         List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
         long[] bytes = new long[1];
         MatchResult result = InferenceEngine.counting(index, question.query(), match -> {
-            // Where rings differ between nodes for a while, the asker may mean another one than this node reads.
+            // Filter by all write rings: while views differ, the caller may use another ring than our current one.
             if (check && !view.ownsForWrites(match.tag())) {
                 return false;
             }

@@ -30,16 +30,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * One question by meaning: a smallest set of nodes that hold all tags between them is asked, each infers over its own, and
- * what they find is merged.
+ * One semantic query across the cluster: each node of a set that covers the ring matches its own tags, and the results
+ * are merged.
  *
- * <p>All answers are to come from the same set of ontologies. While a change spreads nodes differ for a moment, and are
- * asked again; where they differ for longer, the answer says so.
+ * <p>All nodes must use the coordinator's set of ontologies. While a change replicates they differ briefly, and the
+ * query is retried for up to 2 s or half its deadline. After that the mixed result is marked degraded.
  */
 final class SemanticLookup {
 
     private static final Duration AGAIN = Duration.ofMillis(25);
-    /** How long nodes may differ before their answers are put together all the same. */
+    /** How long to retry while nodes use different ontologies. */
     private static final Duration DIFFERING_MAX = Duration.ofSeconds(2);
 
     private static final int DIAGNOSTICS_MAX = 20;
@@ -114,7 +114,7 @@ final class SemanticLookup {
             ScatterGather.Answers<MatchResponse<InstanceView>> answers, String version, boolean mixed) {
         Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(answers.byNode());
         if (!answers.whole().isEmpty()) {
-            // What only others have left over is gone.
+            // A tag that only incomplete nodes report is a leftover.
             counted.keySet().retainAll(answers.whole());
         }
         Collection<MatchResponse<InstanceView>> all = counted.values();
@@ -135,7 +135,7 @@ final class SemanticLookup {
             told.subList(DIAGNOSTICS_MAX, told.size()).clear();
         }
         if (mixed) {
-            told.add("nodes of the registry infer with different sets of ontologies at the moment");
+            told.add("registry nodes currently use different sets of ontologies");
         }
         return new SemanticLookupResult(
                 found, version, answers.degraded() || mixed, told, Set.copyOf(counted.keySet()));
@@ -162,7 +162,7 @@ final class SemanticLookup {
         return all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
     }
 
-    /** A node that holds all of a tag is right; where none does, they are right together. */
+    /** Merges two results for one tag. A complete result wins; two incomplete ones are united. */
     private static MatchResponse.Found<InstanceView> better(
             MatchResponse.Found<InstanceView> one, MatchResponse.Found<InstanceView> other) {
         if (one.whole() || other.whole()) {

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the cluster has found by meaning.
+ * The result of a semantic query across the cluster.
  *
- * @param found best first, at most as many as were asked for
- * @param ontologyVersion the set of ontologies that answered
- * @param degraded whether it may be incomplete, or put together from answers of different sets
- * @param diagnostics for people
- * @param by the nodes whose answers these are
+ * @param found best first, up to the query's limit
+ * @param ontologyVersion the set of ontologies that was used
+ * @param degraded whether the result may be incomplete, or mixes different sets of ontologies
+ * @param diagnostics human-readable hints
+ * @param by the nodes that supplied the result
  */
 public record SemanticLookupResult(
         List<Found> found, String ontologyVersion, boolean degraded, List<String> diagnostics, Set<String> by) {
 
-    /** A tag and those who carry it, of whom there is at least one. */
+    /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}
 }

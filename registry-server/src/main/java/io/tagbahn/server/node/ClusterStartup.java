@@ -52,13 +52,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node gets its place among the others: it opens its port for them, finds them, and takes its part of the data.
+ * Joins this node to its cluster: opens the member port, finds the other nodes, builds the cluster, and builds the
+ * features on top of it.
  *
- * @param advertised where clients reach the node
- * @param tracing absent where nothing is recorded
- * @param probesMax connections of health checks at a time, its own and those that other nodes ask for
- * @param joined is told of each part once it is there
- * @param evicted run where another live node takes over this one's id
+ * @param advertised the address at which clients reach the node
+ * @param tracing empty if tracing is off
+ * @param probesMax maximum concurrent health probes, including those that other nodes request
+ * @param joined receives the parts once they exist
+ * @param evicted runs if another live node takes over this node's id
  */
 record ClusterStartup(
         NodeResources basis,
@@ -76,17 +77,17 @@ record ClusterStartup(
     private static final String PEERS = "peers";
 
     private static final String NO_PART =
-            "it wants tokens or listens to more than the loopback, and its port for nodes would be open to all. Give it"
-                    + " keys (cluster.keys-dir; 'tagbahn keys init' makes them), or set cluster.plain=true where nobody else"
-                    + " reaches its port for nodes";
+            "the node requires tokens or listens on a non-loopback address, and its cluster port would "
+                    + "be unauthenticated. Set cluster.keys-dir ('tagbahn keys init' creates the keys), or set "
+                    + "cluster.plain=true if only trusted hosts can reach that port";
 
-    /** Calls that may wait for one other node. */
+    /** Maximum calls pending for one other node. */
     private static final int PEER_CALLS_MAX = 4_096;
 
     /**
-     * Joins, or begins a cluster of its own.
+     * Joins a cluster, or starts a new one.
      *
-     * @param joining how the others are found, where not by gossip
+     * @param joining replaces gossip as the source of the membership, if present
      */
     void enter(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
         Node.Sources sources = basis.sources();
@@ -182,7 +183,7 @@ record ClusterStartup(
                 ticker));
     }
 
-    // ------------------------------------------------------------ the way to the others
+    // ------------------------------------------------------------ connections
 
     private RpcClientConfig links() {
         NodeConfig config = basis.config();
@@ -215,13 +216,13 @@ record ClusterStartup(
                 sources.ticker());
     }
 
-    // ------------------------------------------------------------ who the others are
+    // ------------------------------------------------------------ membership
 
     private Membership membership(Optional<Node.Joining> joining) {
         NodeConfig config = basis.config();
         if (joining.isEmpty()
                 && !MemberPort.isAllowed(config, basis.access().access().mode())) {
-            log.warn("no other node can join this one: {}", NO_PART);
+            log.warn("running standalone; no other node can join this one: {}", NO_PART);
             joined.standalone(NO_PART);
             return Membership.alone(self(advertised));
         }

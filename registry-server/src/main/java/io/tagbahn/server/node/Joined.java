@@ -46,8 +46,8 @@ final class Joined {
     MemberPort memberPort() {
         State now = state;
         if (now.standaloneReason().isPresent()) {
-            throw new Unauthorized("this node takes no part in a cluster: "
-                    + now.standaloneReason().get());
+            throw new Unauthorized(
+                    "this node is standalone: " + now.standaloneReason().get());
         }
         return now.memberPort().orElseThrow(Joined::starting);
     }

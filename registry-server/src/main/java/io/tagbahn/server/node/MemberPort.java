@@ -32,18 +32,21 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** A node's port for other nodes, for connections and datagrams alike, and its membership behind it. */
+/** The TCP and UDP port for traffic between nodes, and the gossip that runs on it. */
 final class MemberPort implements AutoCloseable {
 
-    /** A free port for connections may be taken for datagrams: then another one is tried. */
+    /** Attempts to bind an ephemeral port. One that is free for TCP may be taken for UDP. */
     private static final int ATTEMPTS_MAX = 16;
 
-    /** Longest handshake and first message: members are quick, and strangers take up connections. */
+    /**
+     * Time limit for the handshake and the first frame. Members are quick, and unauthenticated senders tie up
+     * connections.
+     */
     private static final Duration FIRST_FRAME_MAX = Duration.ofSeconds(5);
 
     private static final int PORT_MAX = 65_535;
 
-    /** Longer than a member waits for others before it goes on alone. */
+    /** Longer than a node waits for other members before it starts alone. */
     private static final Duration JOIN_MAX = JoinConfig.DEFAULTS.aloneAfter().plusSeconds(15);
 
     private final NodeConfig config;
@@ -68,10 +71,11 @@ final class MemberPort implements AutoCloseable {
     }
 
     /**
-     * Whether the port may be opened: what goes through it is encrypted, or need not be.
+     * Returns true if the port may be opened: its traffic is encrypted, or does not need to be.
      *
-     * @param mode of the ports for clients: who reaches this port can give himself a token, on the loopback too
-     * @throws InvalidConfig where it may not, and the node is to join others
+     * @param mode of the client ports. With tokens, even a loopback port needs keys, because whoever reaches it can
+     *     create a token.
+     * @throws InvalidConfig if the port may not be opened and seeds are configured
      */
     static boolean isAllowed(NodeConfig config, AccessMode mode) {
         InetAddress address = listen(config).socketAddress().getAddress();
@@ -83,14 +87,14 @@ final class MemberPort implements AutoCloseable {
         if (!config.joining().seeds().isEmpty()) {
             throw ClusterSettings.PLAIN.invalid(
                     "false",
-                    "a node that wants tokens, or listens to more than the loopback, joins others only with keys"
-                            + " (cluster.keys-dir), or where messages between nodes may go unencrypted"
-                            + " (cluster.plain=true)");
+                    "a node that requires tokens or listens on a non-loopback address needs "
+                            + "keys to join a cluster; set cluster.keys-dir, or set cluster.plain=true "
+                            + "to allow unencrypted traffic between nodes");
         }
         return false;
     }
 
-    /** Serves other nodes at an address, encrypted where there are keys. */
+    /** Starts the server for calls from other nodes, with TLS if there are keys. */
     static RpcServer serve(
             NodeConfig config,
             Optional<ClusterKeys> keys,
@@ -111,14 +115,14 @@ final class MemberPort implements AutoCloseable {
     }
 
     /**
-     * Opens the port and begins to look for the others.
+     * Opens the port and starts looking for the other nodes.
      *
-     * @param keys absent where nodes talk plainly
-     * @param tls of this node's own public port, and so probably of those of seeds
-     * @param methods for other nodes
-     * @param selfAt this node, when it takes this port
-     * @param evicted run where another live node takes over this one's id
-     * @throws UncheckedIOException where the port can't be had
+     * @param keys empty if traffic between nodes is unencrypted
+     * @param tls of this node's public port; seeds probably use the same setup
+     * @param methods served to other nodes
+     * @param selfAt describes this node, given the bound port
+     * @param evicted runs if another live node takes over this node's id
+     * @throws UncheckedIOException if the port cannot be bound
      */
     static MemberPort open(
             NodeConfig config,
@@ -175,7 +179,7 @@ final class MemberPort implements AutoCloseable {
         }
     }
 
-    /** Where members reach this node. */
+    /** Returns the address at which other members reach this node. */
     HostPort address() {
         return self.peerAddress();
     }
@@ -185,9 +189,9 @@ final class MemberPort implements AutoCloseable {
     }
 
     /**
-     * Waits until the node belongs to a cluster.
+     * Waits until the node has joined a cluster.
      *
-     * @throws InvalidConfig where another live node has its id, or a seed or a node of earlier days refuses this one
+     * @throws InvalidConfig if another live node has its id, or a seed or a remembered member rejects it
      */
     void awaitJoined() {
         try {
@@ -198,7 +202,7 @@ final class MemberPort implements AutoCloseable {
             String why = String.valueOf(e.getMessage());
             if (config.joining().seeds().isEmpty()) {
                 throw NodeSettings.DATA_DIR.invalid(
-                        config.dataDirectory().toString(), "among the members that it remembers, " + why);
+                        config.dataDirectory().toString(), "among the members saved in this directory, " + why);
             }
             throw ClusterSettings.SEEDS.invalid(
                     config.joining().seeds().stream().map(HostPort::toString).collect(Collectors.joining(",")), why);
@@ -213,7 +217,7 @@ final class MemberPort implements AutoCloseable {
         return seal;
     }
 
-    /** Stops without a word; {@link Gossip#close} leaves in order before. */
+    /** Stops without notifying other members. For a graceful leave, call {@link Gossip#close} first. */
     @Override
     public void close() {
         gossip.stop();

@@ -4,10 +4,10 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * What a node made of a change.
+ * The result of applying one replicated change on a node.
  *
- * @param generation the newest one of the instance that it knows
- * @param removed entries that the record of this node had, and that it lost by the change
+ * @param generation the newest generation of the instance on that node
+ * @param removed the entries that the change removed from that node's record
  */
 public record ApplyOutcome(Kind kind, long generation, List<String> removed) {
 
@@ -19,15 +19,15 @@ public record ApplyOutcome(Kind kind, long generation, List<String> removed) {
         this(kind, generation, List.of());
     }
 
-    /** Whether the change holds now. */
+    /** The kinds of outcome. */
     public enum Kind {
-        /** It does, or did already. */
+        /** The change was applied, now or earlier. */
         TAKEN,
-        /** The node has something newer; nothing was changed. */
+        /** The node has a newer version. Nothing was changed. */
         STALE,
-        /** The instance was deregistered later; nothing was changed. */
+        /** The instance was deregistered later. Nothing was changed. */
         GONE,
-        /** The node can't take it, for want of room; nothing was changed. */
+        /** The node's store is full. Nothing was changed. */
         REFUSED
     }
 }

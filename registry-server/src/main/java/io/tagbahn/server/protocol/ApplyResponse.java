@@ -3,7 +3,7 @@ package io.tagbahn.server.protocol;
 
 import java.util.List;
 
-/** What a node made of changes, in their order. */
+/** The outcomes of replicated changes, in request order. */
 public record ApplyResponse(ReplicaStatus node, List<ApplyOutcome> outcomes) {
 
     public ApplyResponse {

@@ -5,27 +5,27 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import java.util.List;
 
-/** Something that has become of an instance, told to a node that has to know it; idempotent, in any order. */
+/** A replicated change of an instance. It carries full state, so it is idempotent and may arrive in any order. */
 public sealed interface Change {
 
     InstanceId id();
 
     long generation();
 
-    /** Those that it names; a removal names none. */
+    /** Returns the entries that the change lists. A removal lists none. */
     default List<String> entries() {
         return List.of();
     }
 
     /**
-     * The whole record of a registration, for a home.
+     * The full record of a registration, sent to a home.
      *
      * @param entries the service name and all tags, sorted and distinct
-     * @param leaseMillis how long the lease is
-     * @param leftMillis what was left of it when this was sent
-     * @param origin a hash of the replacement that it goes back to: parts of one generation unite where they have the
-     *     same one, else one of them stands
-     * @param verdict of the checks of the instance as it is here
+     * @param leaseMillis the lease duration
+     * @param leftMillis the lease's remaining time when this was sent
+     * @param origin hash of the replacing write that the record descends from. Copies of one generation are united if
+     *     their origins are equal; otherwise one of them wins.
+     * @param verdict the sender's health verdict of the instance
      */
     record RecordCopy(
             Instance instance,
@@ -41,12 +41,12 @@ public sealed interface Change {
         public RecordCopy {
             checkGeneration(generation);
             if (leaseMillis < 1) {
-                throw new IllegalArgumentException("leaseMillis " + leaseMillis + " < 1");
+                throw new IllegalArgumentException("leaseMillis must be at least 1, got " + leaseMillis);
             }
             entries = List.copyOf(entries);
         }
 
-        /** One of which no check has found out anything. */
+        /** Creates a copy without a health verdict. */
         public RecordCopy(
                 Instance instance,
                 List<String> entries,
@@ -63,7 +63,7 @@ public sealed interface Change {
             return instance.id();
         }
 
-        /** The same when it is sent so much later. */
+        /** Returns this copy with its remaining lease time reduced by a delay. */
         public RecordCopy after(long millis) {
             return new RecordCopy(
                     instance,
@@ -78,11 +78,11 @@ public sealed interface Change {
     }
 
     /**
-     * An instance and those of its entries that the receiver owns.
+     * An instance and those of its entries that the receiver owns, sent to an owner.
      *
-     * @param entries sorted and distinct; empty where the receiver owns none any more
-     * @param origin that of the record
-     * @param verdict that of the record
+     * @param entries sorted and distinct; empty if the receiver no longer owns any
+     * @param origin as in the record
+     * @param verdict as in the record
      */
     record PostedCopy(
             Instance instance,
@@ -98,7 +98,7 @@ public sealed interface Change {
             entries = List.copyOf(entries);
         }
 
-        /** One of which no check has found out anything. */
+        /** Creates a copy without a health verdict. */
         public PostedCopy(Instance instance, List<String> entries, long generation, StatusOverride word, long origin) {
             this(instance, entries, generation, word, origin, HealthVerdict.NONE);
         }
@@ -110,22 +110,21 @@ public sealed interface Change {
     }
 
     /**
-     * The end of a registration.
+     * A tombstone: the end of a registration.
      *
-     * @param generation up to which the instance is gone
-     * @param ended whether its lease ended; otherwise somebody deregistered it
-     * @param keptMillis how much longer it is to be remembered; the receiver remembers nothing longer than it does by
-     *     itself
+     * @param generation removes this generation and all older ones
+     * @param ended true if the lease expired, false if the instance was deregistered
+     * @param keptMillis remaining lifetime of the tombstone; the receiver caps it at its own retention
      */
     record Removal(InstanceId id, long generation, boolean ended, long keptMillis) implements Change {
 
         public Removal {
             if (keptMillis < 0) {
-                throw new IllegalArgumentException("keptMillis " + keptMillis + " < 0");
+                throw new IllegalArgumentException("keptMillis must be at least 0, got " + keptMillis);
             }
         }
 
-        /** One that has just come about. */
+        /** Creates a fresh tombstone, which the receiver keeps for its full retention. */
         public Removal(InstanceId id, long generation, boolean ended) {
             this(id, generation, ended, Long.MAX_VALUE);
         }
@@ -133,7 +132,7 @@ public sealed interface Change {
 
     private static void checkGeneration(long generation) {
         if (generation < 1) {
-            throw new IllegalArgumentException("generation " + generation + " < 1");
+            throw new IllegalArgumentException("generation must be at least 1, got " + generation);
         }
     }
 }

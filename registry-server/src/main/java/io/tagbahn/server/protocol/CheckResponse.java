@@ -2,17 +2,17 @@
 package io.tagbahn.server.protocol;
 
 /**
- * What one check of an instance came to at a node that was asked.
+ * The result of one health probe that another node requested.
  *
- * @param reason why it failed, or why the node can't say
+ * @param reason why the probe failed, or why the result is unknown
  */
 public record CheckResponse(ReplicaStatus node, Outcome outcome, String reason) {
 
-    /** What became of the check. */
+    /** The outcome of the probe. */
     public enum Outcome {
         PASSED,
         FAILED,
-        /** The node doesn't know the instance, or can't check it. */
+        /** The node does not know the instance, or cannot probe it. */
         UNKNOWN
     }
 }

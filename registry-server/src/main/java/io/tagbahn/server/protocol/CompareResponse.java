@@ -4,10 +4,10 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * Where what a node holds differs from what it should.
+ * The differences that an anti-entropy comparison found.
  *
- * @param buckets that differ
- * @param holdings what it holds in them
+ * @param buckets the buckets whose hashes differ
+ * @param holdings the node's per-instance digests in those buckets
  */
 public record CompareResponse(ReplicaStatus node, List<Integer> buckets, List<InstanceDigest> holdings) {
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What another node should hold.
+ * A page of copies for another node.
  *
- * @param next where it goes on, which is behind the last instance that it tells of; absent at the end
+ * @param next the cursor after the last instance covered; empty on the last page
  */
 public record CopyPage(ReplicaStatus node, List<Change> changes, Optional<ScanCursor> next) {
 

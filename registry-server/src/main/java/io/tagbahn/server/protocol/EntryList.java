@@ -4,9 +4,9 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * Entries of a node in the order of their UTF-8 bytes.
+ * A page of one node's entries, ordered by their UTF-8 bytes.
  *
- * @param more whether there are more behind the last one
+ * @param more whether more entries follow
  */
 public record EntryList(ReplicaStatus node, List<String> entries, boolean more) {
 

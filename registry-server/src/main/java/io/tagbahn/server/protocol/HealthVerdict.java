@@ -2,23 +2,25 @@
 package io.tagbahn.server.protocol;
 
 /**
- * What the checks of an instance came to, so far.
+ * The versioned result of an instance's health checks.
  *
- * @param reason why it fails, or nothing
- * @param version a higher one stands over a lower one, whatever way they took; 0 where nothing was ever found out
+ * @param reason why the instance is failing; otherwise empty
+ * @param version the higher one wins, whatever the order of delivery; 0 if there is no verdict
  */
 public record HealthVerdict(boolean failing, String reason, long version) {
 
-    /** Nothing is known. */
+    /** No verdict. */
     public static final HealthVerdict NONE = new HealthVerdict(false, "", 0);
 
     public HealthVerdict {
         if (version < 0) {
-            throw new IllegalArgumentException("version " + version + " < 0");
+            throw new IllegalArgumentException("version must be at least 0, got " + version);
         }
     }
 
-    /** Whether this one stands; of two that were found at one time the one that does no harm. */
+    /**
+     * Returns true if this verdict wins over another. On equal versions the passing one wins, because it does no harm.
+     */
     public boolean standsOver(HealthVerdict other) {
         return version != other.version ? version > other.version : other.failing && !failing;
     }

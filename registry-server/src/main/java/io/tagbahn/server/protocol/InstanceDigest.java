@@ -4,19 +4,19 @@ package io.tagbahn.server.protocol;
 import io.tagbahn.model.InstanceId;
 
 /**
- * What a node holds of an instance, or should hold, as numbers.
+ * A digest of what a node stores, or should store, of one instance.
  *
- * @param hash of everything that it holds
+ * @param hash of all that data
  */
 public record InstanceDigest(InstanceId id, long generation, Kind kind, long hash) {
 
-    /** What it is that is held. */
+    /** The form in which the instance is stored. */
     public enum Kind {
-        /** Some of the instance's entries. */
+        /** Postings under some of its entries. */
         POSTINGS,
-        /** The record, and entries. */
+        /** The record, and postings. */
         RECORD,
-        /** That it was deregistered. */
+        /** A deregistration tombstone. */
         TOMBSTONE
     }
 }

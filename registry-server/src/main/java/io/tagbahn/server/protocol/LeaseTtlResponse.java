@@ -4,9 +4,9 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * What a home knows of leases that are about to be ended elsewhere.
+ * A home's remaining times for leases that are about to expire on another home.
  *
- * @param leftMillis what is left of each, in the order of the question; {@link #UNKNOWN} where it isn't known
+ * @param leftMillis in request order; {@link #UNKNOWN} for a lease that the home does not have
  */
 public record LeaseTtlResponse(ReplicaStatus node, List<Long> leftMillis) {
 

@@ -2,9 +2,9 @@
 package io.tagbahn.server.protocol;
 
 /**
- * How far a reader has come in a log of changes.
+ * A position in a node's change log.
  *
- * @param epoch of the log: another one after a restart
- * @param next the number of the first change that was not read
+ * @param epoch identifies the log; it changes on restart
+ * @param next the sequence number of the first unread change
  */
 public record LogPosition(long epoch, long next) {}

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.protocol;
 
-/** What happened to an entry. */
+/** One change of an entry in a node's change log. */
 public record LoggedChange(String entry, Kind kind) {
 
     /** Kinds of change. */
     public enum Kind {
-        /** There was nothing under it before. */
+        /** The entry got its first instance. */
         ADDED,
-        /** There is nothing under it any more. */
+        /** The entry lost its last instance. */
         REMOVED,
-        /** Who is found under it, or what is said of these, is not what it was. */
+        /** The entry's instances, or their data, changed. */
         TOUCHED
     }
 }

@@ -4,10 +4,10 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * Changes at a node from a position on.
+ * A part of a node's change log.
  *
- * @param next where to read on
- * @param reset whether the position is not known there any more, so that changes may be missing
- * @param changes in their order; none where there was a reset
+ * @param next the position to continue from
+ * @param reset true if the log no longer has the requested position, so that changes may be missing
+ * @param changes in order; empty after a reset
  */
 public record LoggedChanges(ReplicaStatus node, LogPosition next, boolean reset, List<LoggedChange> changes) {}

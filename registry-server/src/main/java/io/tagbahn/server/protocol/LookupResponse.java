@@ -4,17 +4,17 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * What a node holds under entries.
+ * A node's response to a lookup.
  *
- * @param <P> the form of an instance that is handed out
- * @param found in the order of the question
+ * @param <P> the representation of an instance
+ * @param found in request order
  */
 public record LookupResponse<P>(ReplicaStatus node, List<Found<P>> found) {
 
     /**
-     * What it holds under one entry.
+     * The instances under one entry.
      *
-     * @param whole whether that is all there is; false where the node may not have been given all of it yet
+     * @param whole false if the node's data for this entry may be incomplete
      */
     public record Found<P>(List<P> peers, boolean whole) {}
 }

@@ -4,13 +4,13 @@ package io.tagbahn.server.protocol;
 import io.tagbahn.semantics.MatchQuery;
 
 /**
- * A question for the tags that a node holds.
+ * A semantic query against one node's tags.
  *
- * @param ontologyVersion the set of ontologies that has to answer; empty where any may
+ * @param ontologyVersion the set of ontologies that the node must use; empty to accept any
  */
 public record MatchRequest(MatchQuery query, String ontologyVersion) {
 
-    /** Whether a set of ontologies may answer. */
+    /** Returns true if a node with this set of ontologies may answer. */
     public boolean accepts(String version) {
         return ontologyVersion.isEmpty() || ontologyVersion.equals(version);
     }

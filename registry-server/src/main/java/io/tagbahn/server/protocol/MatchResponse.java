@@ -5,13 +5,13 @@ import io.tagbahn.model.Match;
 import java.util.List;
 
 /**
- * The tags at a node that answer a question.
+ * A node's response to a semantic query.
  *
- * @param <P> the form of an instance that is handed out
- * @param ontologyVersion the set of ontologies of the node; where it is not the one asked for, there is no answer
+ * @param <P> the representation of an instance
+ * @param ontologyVersion the node's set of ontologies; if it is not the requested one, the lists are empty
  * @param found best first
- * @param diagnostics for people
- * @param nearMisses those of the diagnostics that count only where no node found anything
+ * @param diagnostics human-readable hints
+ * @param nearMisses the diagnostics that apply only if no node found anything
  */
 public record MatchResponse<P>(
         ReplicaStatus node,
@@ -21,9 +21,9 @@ public record MatchResponse<P>(
         List<String> nearMisses) {
 
     /**
-     * A tag that answers, and who carries it.
+     * A matching tag and its instances.
      *
-     * @param whole whether these are all; false where the node may not have been given all of them yet
+     * @param whole false if the node's data for this tag may be incomplete
      */
     public record Found<P>(Match match, List<P> peers, boolean whole) {}
 }

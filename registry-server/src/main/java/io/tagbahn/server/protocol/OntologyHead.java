@@ -4,21 +4,21 @@ package io.tagbahn.server.protocol;
 import java.util.Comparator;
 
 /**
- * What is known of a document without its text.
+ * The metadata of one version of an ontology document.
  *
- * @param version grows with every put and removal of the IRI
- * @param contentHash SHA-256 of the document in hex; empty where the document was removed
- * @param mediaType of the document; empty where it was removed
- * @param bytes of the document
+ * @param version increases with every put and removal of the IRI
+ * @param contentHash SHA-256 of the document in hex; empty for a removal
+ * @param mediaType of the document; empty for a removal
+ * @param bytes size of the document
  */
 public record OntologyHead(String iri, long version, String contentHash, String mediaType, int bytes) {
 
-    /** Which of two changes of one IRI stands: the later one, on every node the same. */
+    /** The total order of changes of one IRI, identical on every node. */
     private static final Comparator<OntologyHead> ORDER = Comparator.comparingLong(OntologyHead::version)
             .thenComparing(OntologyHead::contentHash)
             .thenComparing(OntologyHead::mediaType);
 
-    /** The end of a document. */
+    /** Returns the tombstone of a removed document. */
     public static OntologyHead removed(String iri, long version) {
         return new OntologyHead(iri, version, "", "", 0);
     }
@@ -27,7 +27,7 @@ public record OntologyHead(String iri, long version, String contentHash, String 
         return contentHash.isEmpty();
     }
 
-    /** Whether this change stands over another one of the same IRI. */
+    /** Returns true if this change wins over another change of the same IRI. */
     public boolean standsOver(OntologyHead other) {
         return ORDER.compare(this, other) > 0;
     }

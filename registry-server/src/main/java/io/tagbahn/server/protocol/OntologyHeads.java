@@ -4,10 +4,10 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * The documents that a node knows, the removed ones among them.
+ * The heads of a node's documents, including removals.
  *
- * @param digest of all heads; equal where these are
- * @param heads all of them; empty where the asker named the same digest
+ * @param digest of all heads; equal for equal sets
+ * @param heads empty if the requester sent the same digest
  */
 public record OntologyHeads(ReplicaStatus node, String digest, List<OntologyHead> heads) {
 

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A registration as nodes carry it out: its tags are read once, by the node that took the call.
+ * A registration whose tags the coordinator has parsed, so that other nodes need not parse them again.
  *
- * @param tags in their canonical spellings and in the order of {@link Tag#SPELLING_ORDER}, each once
+ * @param tags distinct, in canonical spelling and in {@link Tag#SPELLING_ORDER}
  */
 public record RegisterCommand(
         Instance instance, List<String> tags, Optional<Duration> lease, RegisterMode mode, OptionalLong generation) {
@@ -29,7 +29,7 @@ public record RegisterCommand(
                 request.instance(), inOrder(all), request.lease(), request.mode(), request.generation());
     }
 
-    /** The same with other tags, which are in their canonical spellings, in any order. */
+    /** Returns a copy with other tags, which must be in canonical spelling and may be in any order. */
     public RegisterCommand withTags(List<String> newTags) {
         return new RegisterCommand(instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation);
     }
@@ -45,7 +45,7 @@ public record RegisterCommand(
         return tags;
     }
 
-    /** What an instance is found under once this has replaced whatever there was: its name and the tags, in their order. */
+    /** Returns the instance's entries after a replacing registration: its service name and its tags, sorted. */
     public List<String> entries() {
         String name = instance.serviceName().value();
         int at = Collections.binarySearch(tags, name, Tag.SPELLING_ORDER);
@@ -58,7 +58,7 @@ public record RegisterCommand(
         return entries;
     }
 
-    /** The same of another generation; the home chooses one where it is absent. */
+    /** Returns a copy with another generation. If it is empty, the primary chooses one. */
     public RegisterCommand withGeneration(OptionalLong newGeneration) {
         return new RegisterCommand(instance, tags, lease, mode, newGeneration);
     }

@@ -3,5 +3,5 @@ package io.tagbahn.server.protocol;
 
 import io.tagbahn.model.HeartbeatResult;
 
-/** What a home made of heartbeats. */
+/** A home's response to heartbeats. */
 public record RenewResponse(ReplicaStatus node, HeartbeatResult result) {}

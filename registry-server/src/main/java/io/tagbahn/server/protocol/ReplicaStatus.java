@@ -4,12 +4,12 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * What a node says of itself with every answer.
+ * The status that a node attaches to every response.
  *
- * @param ring a hash of the ring as it sees it
- * @param filled whether it holds all that the ring wants of it
- * @param holding whether it holds leases past their end, because too many ended at once
- * @param whole hashes of the rings of which it holds all that they want of it; earlier ones may be among them
+ * @param ring hash of its pending ring
+ * @param filled whether it is bootstrapped for that ring
+ * @param holding whether self-preservation is pausing lease expiry
+ * @param whole hashes of the rings for which it has complete data, which may include previous ones
  */
 public record ReplicaStatus(long ring, boolean filled, boolean holding, List<Long> whole) {
 

@@ -5,9 +5,9 @@ import io.tagbahn.model.InstanceId;
 import java.util.Optional;
 
 /**
- * Where a walk over all instances stands: in a bucket, behind an instance.
+ * A position in a scan of all instances: a bucket, and the last instance read in it.
  *
- * @param after absent at the beginning of the bucket
+ * @param after empty at the start of the bucket
  */
 public record ScanCursor(int bucket, Optional<InstanceId> after) {
 

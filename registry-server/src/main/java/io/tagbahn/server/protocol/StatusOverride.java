@@ -4,19 +4,19 @@ package io.tagbahn.server.protocol;
 import io.tagbahn.model.InstanceStatus;
 
 /**
- * An operator's word on an instance.
+ * An operator's versioned override of an instance's status.
  *
- * @param status {@link InstanceStatus#UP} takes an earlier word back
- * @param version a higher one stands over a lower one, whatever way they took; 0 where nothing was ever said
+ * @param status {@link InstanceStatus#UP} clears an earlier override
+ * @param version the higher one wins, whatever the order of delivery; 0 if none was ever set
  */
 public record StatusOverride(InstanceStatus status, String reason, long version) {
 
-    /** Nothing was said. */
+    /** No override. */
     public static final StatusOverride NONE = new StatusOverride(InstanceStatus.UP, "", 0);
 
     public StatusOverride {
         if (version < 0) {
-            throw new IllegalArgumentException("version " + version + " < 0");
+            throw new IllegalArgumentException("version must be at least 0, got " + version);
         }
     }
 }

@@ -4,11 +4,11 @@ package io.tagbahn.server.protocol;
 import java.util.List;
 
 /**
- * Tokens that a node knows, a line of text each, in the order of their ids.
+ * A page of a node's tokens, one line of text each, in id order.
  *
- * @param digest of all that it knows
- * @param tokens none where the asker knows the same
- * @param more whether there are some behind the last one
+ * @param digest of the node's whole set
+ * @param tokens empty if the requester has the same set
+ * @param more whether more tokens follow
  */
 public record TokenPage(ReplicaStatus node, String digest, List<String> tokens, boolean more) {
 

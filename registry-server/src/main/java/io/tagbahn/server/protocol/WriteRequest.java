@@ -5,12 +5,12 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 
-/** A change that a caller asks for: one home of the instance decides about it, then all others are told. */
+/** A client's write, which one home of the instance applies as primary before it is replicated. */
 public sealed interface WriteRequest {
 
     InstanceId id();
 
-    /** To register, or to add or take away tags. */
+    /** Registers an instance, or adds or removes tags. */
     record Registration(RegisterCommand command) implements WriteRequest {
         @Override
         public InstanceId id() {
@@ -18,7 +18,7 @@ public sealed interface WriteRequest {
         }
     }
 
-    /** To deregister. */
+    /** Deregisters an instance. */
     record Deregistration(LeaseRef lease) implements WriteRequest {
         @Override
         public InstanceId id() {
@@ -26,6 +26,6 @@ public sealed interface WriteRequest {
         }
     }
 
-    /** An operator's word. */
+    /** Sets a status override. */
     record StatusChange(InstanceId id, InstanceStatus status, String reason) implements WriteRequest {}
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a home made of a decision.
+ * The primary's response to a write.
  *
  * @param generation of the registration or deregistration
- * @param known whether the instance was registered there
- * @param record as it is now; absent after a deregistration
- * @param removed entries that the instance had and has no longer, sorted
+ * @param known whether the instance was registered on the primary
+ * @param record the resulting record; empty after a deregistration
+ * @param removed the entries that the instance lost, sorted
  */
 public record WriteResponse(
         ReplicaStatus node, long generation, boolean known, Optional<Change.RecordCopy> record, List<String> removed) {

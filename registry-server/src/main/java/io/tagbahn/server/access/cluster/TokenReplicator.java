@@ -25,12 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How tokens get to every node: one that is made or revoked is told to all that can be reached, and nodes compare what they
- * know with each other, for those that could not.
+ * Replicates tokens to all nodes. A new or revoked token is broadcast at once, and each node periodically compares
+ * digests with a random peer to catch up on what it missed. Thread-safe.
+ *
+ * <p>A token never changes except to be revoked, and revocation wins, so no versions or clocks are needed.
  */
 public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
-    /** After it a node that could not be told of a revocation has heard of it, if it can ask any other. */
+    /** Mean time between comparisons. It limits how long a node that missed a revocation keeps accepting the token. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration UNTIL_KNOWN = Duration.ofMillis(50);
@@ -74,12 +76,12 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         closed = true;
     }
 
-    /** Whether this node has heard what another one knows, or there is none. */
+    /** Returns true once this node has synchronized with another one, or if it is alone. */
     public boolean isReady() {
         return compared || state.view().isAlone();
     }
 
-    /** Tells of tokens that are new or revoked; answers which nodes have not heard of them yet. */
+    /** Stores new or revoked tokens and broadcasts them. Returns the nodes that did not acknowledge. */
     public CompletionStage<List<String>> spread(List<Token> changed, long deadlineNanos) {
         return tokens.take(changed).thenCompose(taken -> tell(changed, deadlineNanos));
     }
@@ -93,7 +95,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
                 peers,
                 peer -> peer.tokensChanged(lines, untilNanos).thenApply(done -> true),
                 (node, error) -> log.warn(
-                        "node {} has not heard of {} yet: {}",
+                        "node {} has not received {} yet: {}",
                         node,
                         changed,
                         error.map(Throwable::toString).orElse("")));
@@ -125,10 +127,10 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
             timer.after(compared ? INTERVAL : UNTIL_KNOWN, this::round);
             return;
         }
-        Collections.sort(others); // so that chance alone decides
+        Collections.sort(others); // so that the choice depends on the random source only
         String node = others.get(random.nextInt(others.size()));
         compare(node).whenComplete((done, error) -> {
-            // One of a version that knows no tokens has none to tell.
+            // A node of a version without tokens has none to send.
             boolean heard = error == null || Futures.cause(error) instanceof RegistryFault;
             compared |= heard;
             timer.after(heard ? next() : RETRY, this::round);
@@ -136,7 +138,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
     }
 
     private Duration next() {
-        // Nodes that were started together should not compare together.
+        // Jitter, so that nodes started together do not compare together.
         return Duration.ofNanos(INTERVAL.toNanos() / 2 + random.nextLong(INTERVAL.toNanos()));
     }
 
@@ -148,8 +150,8 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         return peers.get(node, state.view())
                 .map(peer -> peer.tokens(digest, after, ticker.getAsLong() + peerTimeout.toNanos())
                         .thenCompose(page -> take(node, digest, page)))
-                .orElseGet(() ->
-                        CompletableFuture.failedFuture(new NotReady("node " + node + " is gone", Optional.empty())));
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new NotReady("node " + node + " is no longer a member", Optional.empty())));
     }
 
     private CompletionStage<Void> take(String node, String digest, TokenPage page) {

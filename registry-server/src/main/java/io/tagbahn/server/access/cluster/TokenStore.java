@@ -5,11 +5,11 @@ import io.tagbahn.server.access.Token;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Where tokens outlive the process. */
+/** Persists tokens across restarts. */
 public interface TokenStore {
 
     List<Token> load();
 
-    /** Keeps these in place of those before; completes when they would survive the node. */
+    /** Replaces all persisted tokens. Completes once they are durable. */
     CompletionStage<Void> keep(List<Token> tokens);
 }

@@ -18,12 +18,12 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tokens that this node knows: any thread reads them through one reference, and what is new is kept on disk. */
+/** This node's tokens: an immutable set behind one reference, persisted on each change. Thread-safe. */
 public final class TokenTable {
 
     private static final Logger log = LoggerFactory.getLogger(TokenTable.class);
 
-    /** Tokens of one page between nodes. */
+    /** Maximum tokens in one page sent to another node. */
     private static final int PAGE_MAX = 1_000;
 
     private final TokenStore store;
@@ -31,7 +31,7 @@ public final class TokenTable {
     private final InstantSource clock;
     private volatile TokenSet present;
 
-    /** @param most that are known; more are refused */
+    /** @param most maximum number of tokens; further ones are rejected */
     public TokenTable(TokenStore store, int most, InstantSource clock) {
         this.store = store;
         this.most = most;
@@ -44,9 +44,9 @@ public final class TokenTable {
     }
 
     /**
-     * Takes in tokens that are new or revoked: they hold at once, and are kept for good when the stage completes.
+     * Merges new or revoked tokens. They take effect at once, and are durable when the stage completes.
      *
-     * @return fails with {@link Overloaded} where there would be too many
+     * @return fails with {@link Overloaded} if the limit would be exceeded
      */
     CompletionStage<Void> take(Collection<Token> tokens) {
         TokenSet next;
@@ -59,7 +59,7 @@ public final class TokenTable {
                     .without(now);
             if (next.size() > most && next.size() > before.size()) {
                 return CompletableFuture.failedFuture(new Overloaded(
-                        "this node knows " + before.size() + " tokens, and " + most + " are the most (access.tokens)",
+                        "this node has " + before.size() + " tokens and the limit is " + most + "; raise access.tokens",
                         Signal.STOP,
                         Optional.empty()));
             }
@@ -70,7 +70,7 @@ public final class TokenTable {
             for (Token token : tokens) {
                 if (!before.token(token.id()).equals(next.token(token.id()))) {
                     log.info(
-                            "{} is {}; {} are known now",
+                            "{} is {}; {} tokens in total",
                             token,
                             token.info().revoked().isPresent() ? "revoked" : "known",
                             next.size());

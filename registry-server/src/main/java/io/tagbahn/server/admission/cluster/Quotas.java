@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much each caller may use of the cluster: this node's shares, and the accounts that are kept here.
+ * Cluster-wide rate limits per caller, after DynamoDB's global admission control. Thread-safe.
  *
- * <p>A caller's account is kept at the first owner of its name on the ring. Each node draws on it a few times a second, one
- * message to each node that keeps accounts of its callers.
+ * <p>A caller's account is on the first owner of its name on the ring. Each node admits calls from a local share, so no
+ * request waits for the account. Five times a second it refills its shares, with one message to each node that keeps
+ * accounts of its callers.
  */
 public final class Quotas implements QuotaPeer, AutoCloseable {
 
@@ -33,7 +34,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final String KEY = "caller:";
 
-    /** Callers in one message. */
+    /** Maximum callers in one message. */
     private static final int CALLERS_MAX = 1_000;
 
     private final QuotaTerms terms;
@@ -57,7 +58,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
         this.ticker = ticker;
     }
 
-    /** Takes a call out of the share of its caller; false where there is none left. */
+    /** Takes one permit from the caller's local share. Returns false if none is left. */
     public boolean take(String caller) {
         return !terms.isLimited() || shares.take(caller, ticker.getAsLong());
     }
@@ -66,7 +67,9 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     public CompletionStage<List<Long>> draw(List<String> callers, List<Long> wanted, long deadlineNanos) {
         if (callers.size() != wanted.size() || callers.size() > CALLERS_MAX) {
             return CompletableFuture.failedFuture(new InvalidArgument(
-                    "wanted", wanted.size() + " of " + callers.size() + " callers; " + CALLERS_MAX + " are legal"));
+                    "wanted",
+                    "must have one element per caller, and at most " + CALLERS_MAX + ", got " + wanted.size() + " for "
+                            + callers.size() + " callers"));
         }
         List<Long> drawn = new ArrayList<>(callers.size());
         for (int i = 0; i < callers.size(); i++) {
@@ -115,7 +118,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
         long untilNanos = ticker.getAsLong() + ROUND.multipliedBy(2).toNanos();
         account.get().draw(callers, List.copyOf(wanted.values()), untilNanos).whenComplete((drawn, error) -> {
             if (error != null) {
-                log.debug("node {} keeps accounts and does not answer: {}", node, error.toString());
+                log.debug("could not draw quota from node {}: {}", node, error.toString());
                 return;
             }
             for (int i = 0; i < Math.min(callers.size(), drawn.size()); i++) {

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which entries this node holds in full: those that it has been told of without a break since it was filled with them.
+ * The entries for which this node has complete data: those whose writes it has received without interruption since a
+ * state transfer copied them. Immutable.
  *
- * @param fillings for each, what it was for and all that came after; each step is placements of which one is enough
+ * @param fillings for each state transfer, the ownership it was made for and each later one. An entry is covered if
+ *     this node owned it in every step of one history. A step lists placements, of which one is enough.
  */
 public record Coverage(String self, List<List<List<Placement>>> fillings) {
 
@@ -27,7 +29,7 @@ public record Coverage(String self, List<List<List<Placement>>> fillings) {
         return new Coverage(self, List.of(List.of(step)));
     }
 
-    /** The same after owners have changed. */
+    /** Returns the coverage after an ownership change, which can only shrink it. */
     Coverage and(List<Placement> step) {
         List<List<List<Placement>>> after = new ArrayList<>();
         for (List<List<Placement>> filling : fillings) {
@@ -40,7 +42,7 @@ public record Coverage(String self, List<List<List<Placement>>> fillings) {
         return new Coverage(self, after);
     }
 
-    /** The same after another filling. */
+    /** Returns the coverage after another state transfer, which can only extend it. */
     Coverage or(List<Placement> step) {
         List<List<List<Placement>>> more = new ArrayList<>(fillings);
         if (more.size() == FILLINGS_MAX) {

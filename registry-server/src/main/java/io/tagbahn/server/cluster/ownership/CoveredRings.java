@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rings, newest first, of which a node holds all that they want of it.
+ * The ring versions for which this node has complete data, newest first. Immutable.
  *
- * <p>When a node goes, those that are left own what they did, and more: until they are filled with that, they still hold
- * all that the ring before wants of them. When a node comes, they own less, and let go of it after a while.
+ * <p>When a node leaves, the others own what they did and more. Until they have copied the rest, they are still
+ * complete for the previous ring. When a node joins, the others own less, and drop the surplus after a while.
  *
- * @param hashes of the rings: every answer to another node has them
+ * @param hashes of the rings; sent with every response to another node
  */
 record CoveredRings(List<Ring> rings, List<Long> hashes) {
 
@@ -26,19 +26,19 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
         this(List.copyOf(rings), rings.stream().map(ClusterView::hashOf).toList());
     }
 
-    /** These and those of a view, after the node was filled with what they want of it. */
+    /** Adds the rings of a view for which state transfer has finished. */
     CoveredRings filledFor(ClusterView view) {
         CoveredRings more = with(view.nextRing());
         return view.nextRing().equals(view.readRing()) ? more : more.with(view.readRing());
     }
 
     /**
-     * What is left of these when one view follows another, and what follows from it.
+     * Applies a change of view: drops the rings that are no longer complete, and adds those that are implied.
      *
-     * @param actedOn the rings that all others certainly act on still
+     * @param actedOn the rings to whose owners all other nodes certainly still send writes
      */
     CoveredRings seenBy(ClusterView before, ClusterView view, Set<Ring> actedOn) {
-        // Who joins acts on the rings that it finds, and tells nobody who owned something by an earlier one.
+        // A joining node knows only the rings it finds, so it sends no writes to the owners on earlier ones.
         Set<Ring> told = joins(before, view)
                 ? new HashSet<>(List.of(before.readRing(), before.nextRing(), view.readRing(), view.nextRing()))
                 : actedOn;
@@ -54,7 +54,10 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
         return kept;
     }
 
-    /** A larger ring wants less of each member that the smaller one has; of others it may want something for the first time. */
+    /**
+     * A larger ring requires less of each member of the smaller one. That proves nothing for a node outside the smaller
+     * ring.
+     */
     private static boolean wantsNoMore(Ring larger, Ring smaller, String node) {
         return smaller.member(node).isPresent() && larger.members().containsAll(smaller.members());
     }

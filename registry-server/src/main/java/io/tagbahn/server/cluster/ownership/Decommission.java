@@ -60,14 +60,14 @@ public final class Decommission {
         membership.announce(NodeStage.LEAVING);
     }
 
-    /** Whether all others hold what this node leaves to them. */
+    /** Returns true once every responsive node is bootstrapped for the ring without this node. */
     public CompletionStage<Boolean> othersHaveTakenOver(long endNanos) {
         ClusterView view = state.view();
         if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
-            return CompletableFuture.completedFuture(true); // nobody is left who could
+            return CompletableFuture.completedFuture(true); // no node is left to take over
         }
         if (view.nextRing().member(view.self()).isPresent()) {
-            return CompletableFuture.completedFuture(false); // word of it has not come round to this node itself
+            return CompletableFuture.completedFuture(false); // this node's own view does not show the announcement yet
         }
         AtomicBoolean all = new AtomicBoolean(true);
         List<CompletionStage<?>> asked = new ArrayList<>();

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node may lack copies that it had no room for.
+ * Tracks whether this node may lack copies because its store was full. Thread-safe.
  *
- * <p>From the first that it refuses until all others have compared with it, as homes of every rank, and found nothing
- * that it lacks. Of each other node the first comparison after a refusal doesn't count: it may have worked out before
- * what it compares.
+ * <p>The state lasts from the first rejected copy until every other node has run anti-entropy with this one, for every
+ * home rank, and found no difference. Each node's first comparison after a rejection does not count, because its
+ * digests may predate the rejection.
  */
 public final class DroppedCopies {
 
@@ -24,7 +24,7 @@ public final class DroppedCopies {
     private volatile boolean lacking;
     private long refusals;
 
-    /** @param ranks of homes, each of which compares for itself */
+    /** @param ranks number of home ranks; each is compared separately */
     DroppedCopies(int ranks) {
         this.ranks = ranks;
     }
@@ -33,27 +33,28 @@ public final class DroppedCopies {
         return lacking;
     }
 
-    /** A copy was refused. */
+    /** Records that the store rejected a copy. */
     synchronized void refused() {
         refusals++;
         agreed.clear();
         if (!lacking) {
             lacking = true;
-            log.warn("no room for what this node should hold: its answers count as incomplete until it lacks nothing");
+            log.warn("the store is full and dropped a replica; results are marked "
+                    + "degraded until anti-entropy has restored it");
         }
     }
 
-    /** To be handed to {@link #compared} when a comparison that begins now is over. */
+    /** Returns the count of rejections, to pass to {@link #compared} when a comparison that starts now has ended. */
     public synchronized long refusals() {
         return refusals;
     }
 
     /**
-     * Another node has compared what this one should hold.
+     * Records the result of another node's anti-entropy comparison with this one.
      *
-     * @param refusalsBefore when the comparison began
-     * @param agrees whether this node holds all that the other knows of, and nothing else
-     * @param others all nodes but this one
+     * @param refusalsBefore the count of rejections when the comparison began
+     * @param agrees true if no bucket differed
+     * @param others all nodes except this one
      */
     synchronized void compared(String other, int rank, long refusalsBefore, boolean agrees, Set<String> others) {
         boolean counts = others.contains(other) && rank >= 0 && rank < ranks;
@@ -71,7 +72,7 @@ public final class DroppedCopies {
         endIfAllAgree(others);
     }
 
-    /** Who else there is now: nobody that is gone is waited for. */
+    /** Stops waiting for nodes that have left. */
     synchronized void keepOnly(Set<String> others) {
         agreed.keySet().retainAll(others);
         if (lacking && others.isEmpty()) {
@@ -88,6 +89,6 @@ public final class DroppedCopies {
         }
         lacking = false;
         agreed.clear();
-        log.info("this node lacks nothing that it had no room for before");
+        log.info("anti-entropy has restored all dropped replicas");
     }
 }

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members that have gone without handing over what they held, since what they held was last made good.
+ * The members that disappeared without handing over their data, since the data was last fully replicated.
  *
- * <p>Of each entry there are k copies and of each record three: as long as fewer are lost together, nothing is.
+ * <p>Each entry has k copies and each record three. Nothing is lost while fewer members than that fail together.
  */
 final class LostMembers {
 
     private final Set<String> lost = new HashSet<>();
 
-    /** Takes in a change of view. */
+    /** Notes the members that crashed or restarted between two views. */
     void see(ClusterView before, ClusterView now) {
         for (Map.Entry<String, ClusterMember> entry : before.reachable().entrySet()) {
             NodeStage then = entry.getValue().stage();
@@ -29,7 +29,7 @@ final class LostMembers {
         }
     }
 
-    /** Whether as many were lost, or more; none count as lost from now on. */
+    /** Returns true if at least this many members were lost, and resets the count. */
     boolean take(int most) {
         boolean tooMany = lost.size() >= most;
         lost.clear();

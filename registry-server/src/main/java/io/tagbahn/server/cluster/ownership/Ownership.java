@@ -31,29 +31,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's view of the cluster and what follows from it: which entries it owns, which it holds in full.
+ * Maintains this node's view of the cluster, and tracks which entries the node owns and for which it has complete data.
  *
- * <p>Each change of the membership makes a new view. Where the node may have got more to own, it is filled from the
- * others; until that is done, it says of each such entry that it may not hold all of it.
+ * <p>Each membership change produces a new view. If the node may own more than before, it starts a
+ * {@link StateTransfer} and reports the new entries as incomplete until that ends. It also repeats the transfer
+ * whenever it may have missed writes: after it was declared dead, after a pause, and after it meets members from across
+ * a partition.
+ *
+ * <p>Changes run on the scheduler. Any thread may read.
  */
 public final class Ownership {
 
-    /** Rings that others may still act on. */
+    /** Maximum previous rings that other nodes may still use. */
     private static final int RECENT_MAX = 16;
 
-    /** Rings by which lists of all entries may be put together while nodes are being filled for the present one. */
+    /** Maximum previous rings that listings can fall back on during state transfer for the current one. */
     private static final int PAST_MAX = 4;
 
     private static final Duration BEAT = Duration.ofMillis(100);
-    /** How often a node that is filled looks whether it has its ontologies. */
+    /** How often a bootstrapped node polls its readiness conditions. */
     private static final Duration UNTIL_KNOWN = Duration.ofMillis(20);
 
-    /** The least time between two fillings for doubts: nothing is gained by beginning again and again. */
+    /** Minimum time between two state transfers caused by missed writes. Restarting more often gains nothing. */
     private static final Duration DOUBTS_APART = Duration.ofSeconds(2);
 
     private static final Duration WALK_DEADLINE = Duration.ofMinutes(1);
 
-    /** Between two updates that news of members cause: where many come or go, their news come one by one. */
+    /** Minimum time between two view updates. When many nodes join or leave, the notifications arrive one by one. */
     private static final Duration UPDATES_APART = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(Ownership.class);
@@ -73,11 +77,11 @@ public final class Ownership {
     private final DroppedCopies shortfall = new DroppedCopies(ClusterView.HOMES);
     private volatile boolean unsure;
     private volatile long unsureUntilNanos;
-    /** This node was alone when it learned that it may have missed something. */
+    /** Set if this node was alone when it learned that it may have missed writes. */
     private boolean doubted;
-    /** When the next doubt may cause a filling. */
+    /** Earliest time for the next state transfer caused by missed writes. */
     private long nextDoubtNanos;
-    /** Whether a filling waits for that time. */
+    /** True while such a transfer waits for that time. */
     private boolean doubtWaits;
 
     private volatile Coverage coverage;
@@ -88,7 +92,7 @@ public final class Ownership {
     private @Nullable StateTransfer filler;
     private BooleanSupplier knowsOntologies = () -> true;
     private Runnable reunion = () -> {};
-    /** Nodes are back that were apart, and not all act on the present ring alone. */
+    /** True from the healing of a partition until only one ring is in use. */
     private boolean reuniting;
 
     private long refits;
@@ -119,45 +123,48 @@ public final class Ownership {
     }
 
     /**
-     * Has something run once all agree again on who owns what after members were apart; before it starts. It must not
-     * block.
+     * Sets the listener that runs when a partition has healed and the ring is stable again. Call before {@link #start}.
+     * The listener must not block.
      */
     public void onReunion(Runnable listener) {
         reunion = listener;
     }
 
-    /** Takes part from now on. */
+    /**
+     * Starts following the membership. The node stays JOINING until it is bootstrapped and the readiness condition
+     * holds.
+     */
     public void start(Replicas reached, StateTransfer filling, BooleanSupplier ontologiesKnown) {
         peers = reached;
         filler = filling;
         knowsOntologies = ontologiesKnown;
         membership.onChange(this::updateLater);
-        membership.onTakenForDead(() -> later(() -> doubtAll("others took this node for dead")));
+        membership.onTakenForDead(() -> later(() -> doubtAll("other members declared this node dead")));
         update();
         beat(ticker.getAsLong());
     }
 
     /**
-     * Looks out for pauses of this process: others don't wait for a node that has stopped answering, and it doesn't know
-     * what it was not told of.
+     * Detects pauses of this process. Other nodes do not wait for a stalled node, so it cannot know which writes it
+     * missed.
      */
     private void beat(long beforeNanos) {
         timer.after(BEAT, () -> {
             long nowNanos = ticker.getAsLong();
             if (nowNanos - beforeNanos - BEAT.toNanos() > config.peerTimeout().toNanos()) {
-                doubtAll("this process stood still for "
+                doubtAll("this process was paused for "
                         + Duration.ofNanos(nowNanos - beforeNanos).toMillis() + " ms");
             }
             beat(nowNanos);
         });
     }
 
-    /** Changes may have been made of which this node wasn't told. */
+    /** Marks all local data as unconfirmed and restarts state transfer, because this node may have missed writes. */
     private synchronized void doubtAll(String why) {
         ClusterView now = view();
         doubted = now.isAlone();
         if (!doubted) {
-            log.warn("{}: it is filled anew", why);
+            log.warn("{}; restarting state transfer", why);
             coverage = Coverage.nothing(self);
             whole = CoveredRings.NONE;
             filled = false;
@@ -182,7 +189,10 @@ public final class Ownership {
         Objects.requireNonNull(filler).fill(view());
     }
 
-    /** Members that come as others do who have been members for long: they and this node were apart till now. */
+    /**
+     * Returns the members that appear as READY without having joined: a partition separated them from this node until
+     * now.
+     */
     private List<ClusterMember> reunited(ClusterView before, ClusterView now) {
         ClusterMember me = before.reachable().get(self);
         if (me == null || me.stage() == NodeStage.JOINING) {
@@ -194,11 +204,14 @@ public final class Ownership {
                 .toList();
     }
 
-    /** After too many nodes were lost together something may be missing until heartbeats have brought it back. */
+    /**
+     * If too many nodes were lost together, marks results as degraded for one default lease. By then heartbeats have
+     * restored every live instance.
+     */
     private void settleLosses() {
         if (losses.take(Math.max(config.replicas(), ClusterView.HOMES))) {
             Duration until = replica.leaseDefault();
-            log.warn("too many nodes were lost together: answers count as incomplete for {} s", until.toSeconds());
+            log.warn("too many nodes were lost at once; results are marked degraded for {} s", until.toSeconds());
             unsure = true;
             long untilNanos = ticker.getAsLong() + until.toNanos();
             unsureUntilNanos = untilNanos;
@@ -206,14 +219,14 @@ public final class Ownership {
         }
     }
 
-    /** Whether this node may be missing something that no other node has either. */
+    /** Returns true if data may be missing from the whole cluster, not only from this node. */
     public boolean isUnsure() {
         return unsure;
     }
 
     /**
-     * Changes that come while an update waits for its turn are part of it: fifty that join at once are few updates. One
-     * that comes alone is taken at once.
+     * Coalesces membership changes, so that fifty simultaneous joins cause few updates. A single change is applied at
+     * once.
      */
     private void updateLater() {
         if (updateWaits.compareAndSet(false, true)) {
@@ -226,7 +239,7 @@ public final class Ownership {
         }
     }
 
-    /** All changes are made by the timer: a membership may tell of them on threads that others wait for. */
+    /** Runs a change on the scheduler. The membership may notify on threads that must not be held up. */
     private void later(Runnable change) {
         timer.after(Duration.ZERO, change);
     }
@@ -239,7 +252,7 @@ public final class Ownership {
         return unsure || shortfall.isLacking() ? Coverage.nothing(self) : coverage;
     }
 
-    /** What this node says of itself. */
+    /** Returns the status that this node attaches to every response. */
     public ReplicaStatus node() {
         ClusterView now = view();
         boolean lacking = shortfall.isLacking();
@@ -247,7 +260,7 @@ public final class Ownership {
                 now.hash(), filled && !lacking, replica.isHolding(), unsure || lacking ? List.of() : whole.hashes());
     }
 
-    /** Whether this node was given all that it should hold; it may have had no room for some of it. */
+    /** Returns true if state transfer has finished. The store may still have dropped copies for lack of capacity. */
     public boolean isFilled() {
         return filled;
     }
@@ -256,7 +269,7 @@ public final class Ownership {
         return shortfall;
     }
 
-    /** Another node has compared what this one holds. */
+    /** Records the result of another node's anti-entropy comparison with this one. */
     public void compared(String other, int rank, long refusalsBefore, boolean agrees) {
         shortfall.compared(other, rank, refusalsBefore, agrees, others(view()));
     }
@@ -267,7 +280,7 @@ public final class Ownership {
         return others;
     }
 
-    /** Whether it may hold entries that it doesn't own. */
+    /** Returns true if the store may contain entries that this node does not own. */
     public boolean mayHoldOthers() {
         return !refitted || !view().isStable();
     }
@@ -287,12 +300,12 @@ public final class Ownership {
             actOn(before.readRing(), nowNanos);
         }
         if (!bare.nextRing().equals(before.nextRing()) && !before.nextRing().equals(before.readRing())) {
-            // Others may have come to read it already.
+            // Other nodes may already have made the previous pending ring their current one.
             actOn(before.nextRing(), nowNanos);
         }
         ClusterView now =
                 bare.changed(members, recent.stream().map(Recent::ring).toList(), past);
-        // In this order: with the new ring, nobody may see that this node was filled for the one before.
+        // Update the coverage first: no reader may see the new ring together with the bootstrapped flag of the old one.
         cover(before, now);
         view.set(now);
         if (filled && now.isStable() && !now.isFilling()) {
@@ -309,9 +322,9 @@ public final class Ownership {
         List<ClusterMember> back = reunited(before, now);
         reuniting |= !back.isEmpty();
         if (doubted && !now.isAlone()) {
-            doubtAll("others took this node for dead while it was alone");
+            doubtAll("other members declared this node dead while it was alone");
         } else if (back.stream().anyMatch(member -> !before.knows(member.id()))) {
-            doubtAll("this node and others have found each other");
+            doubtAll("a partition has healed");
         }
         if (reuniting && now.isStable()) {
             reuniting = false;
@@ -319,14 +332,14 @@ public final class Ownership {
         }
     }
 
-    /** Where the rings are the same, what is under way stays right. */
+    /** Continues after a view change that left the rings as they were, so work in progress stays valid. */
     private void goOn() {
         if (refitted) {
             refitted(refits);
         }
     }
 
-    /** Goes on for a while to act on a ring as well. */
+    /** Keeps sending writes to the owners on a previous ring for the settle period. */
     private void actOn(Ring ring, long nowNanos) {
         recent.add(new Recent(ring, nowNanos + config.settle().toNanos()));
         if (recent.size() > RECENT_MAX) {
@@ -337,8 +350,8 @@ public final class Ownership {
     }
 
     /**
-     * The rings that all certainly act on. Others may have come to the present ones earlier than this node, and so they
-     * let go of those before earlier, too; not by half the time that all act on them.
+     * Returns the rings that all nodes certainly still write to. Other nodes may have switched rings earlier than this
+     * one, and so drop the old ones earlier, but not by more than half the settle period.
      */
     private Set<Ring> actedOn(ClusterView now) {
         long sinceNanos = ticker.getAsLong() + config.settle().dividedBy(2).toNanos();
@@ -354,7 +367,7 @@ public final class Ownership {
     private void cover(ClusterView before, ClusterView now) {
         boolean staysOn = now.nextRing().member(self).isPresent();
         if (staysOn && !now.nextRing().members().containsAll(before.nextRing().members())) {
-            // Somebody left: this node may own more than before.
+            // A member left, so this node may own more than before.
             coverage = coverage.and(now.toFill());
             filled = false;
         }
@@ -371,7 +384,10 @@ public final class Ownership {
         }
     }
 
-    /** Posts what this node owns by now of the records that it holds, and lets go of what it doesn't. */
+    /**
+     * Applies an ownership change to the store: posts the newly owned entries of local records, and drops postings that
+     * this node no longer owns.
+     */
     private void refit(ClusterView now) {
         refitted = false;
         long refit = ++refits;
@@ -394,7 +410,7 @@ public final class Ownership {
                         later(() -> refitted(refit));
                     } else if (!closed) {
                         log.warn(
-                                "could not sort out what this node owns: {}",
+                                "could not apply an ownership change; will retry: {}",
                                 Futures.cause(error).toString());
                         timer.after(config.settle(), this::update);
                     }
@@ -403,7 +419,7 @@ public final class Ownership {
 
     private synchronized void refitted(long refit) {
         if (refit != refits) {
-            return; // a newer view is being sorted out
+            return; // superseded by a newer view
         }
         refitted = true;
         ClusterView now = view();
@@ -415,9 +431,9 @@ public final class Ownership {
     }
 
     /**
-     * The node has been given all that it should hold by a view.
+     * Reports that state transfer has finished for a view.
      *
-     * @param filling the number of what ended thereby; where another has begun since, it counts for nothing
+     * @param filling the transfer's sequence number; ignored if a newer transfer has started
      */
     void filled(ClusterView of, long filling) {
         later(() -> fill(of, filling));
@@ -434,7 +450,10 @@ public final class Ownership {
         }
     }
 
-    /** Says how far this node has come: it is not asked before it also knows the ontologies that are in force. */
+    /**
+     * Advances this node's stage. It stays JOINING until the readiness conditions hold, and FILLED until no member is
+     * JOINING.
+     */
     private void ready() {
         ClusterView now = view();
         ClusterMember me = now.reachable().get(self);
@@ -447,7 +466,7 @@ public final class Ownership {
                 timer.after(UNTIL_KNOWN, this::readyIfFilled);
             }
         } else if (me.stage() == NodeStage.JOINING) {
-            log.info("this node holds what it owns");
+            log.info("this node has the data it owns");
             later(() -> membership.announce(NodeStage.FILLED));
         } else if (me.stage() == NodeStage.FILLED && !now.isFilling()) {
             later(() -> membership.announce(NodeStage.READY));
@@ -461,12 +480,12 @@ public final class Ownership {
         }
     }
 
-    /** From now on nothing of what it began is worth a word when it fails. */
+    /** Suppresses warnings about work that fails because the node is stopping. */
     public void close() {
         closed = true;
     }
 
-    /** Whether this node is asked by others. */
+    /** Returns true if this node is on the current ring, so that other nodes read from it. */
     public boolean isReady() {
         ClusterView now = view();
         return now.readRing().member(self).isPresent() && !now.isJoining(self);

@@ -27,22 +27,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The filling of this node with what it owns: from each node that is read, a page at a time.
+ * State transfer: copies the data this node owns from each node of the current ring, page by page.
  *
- * <p>First all others have to see the same ring as this node. From then on they tell it of what it owns, and so it lacks
- * nothing that changes while it is filled: a change that began before either is on its source by then, or is told to the
- * owners of the new ring before it ends ({@link io.tagbahn.server.cluster.write.WriteFanOut#follow}).
+ * <p>First, all other nodes must see the same ring as this one. From then on they send it the writes for what it owns,
+ * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
+ * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
- * <p>Where the node held something before that it may not have been told the end of, what no home of an instance
- * confirms is let go of at the end, if a majority of its homes would have.
+ * <p>If this node may have missed deletions, its existing data is unconfirmed. At the end it drops each instance that
+ * no home confirmed, provided that a quorum of the instance's homes supplied complete data.
  *
- * <p>Where a page can't be had, it is asked for again until the view changes, which begins another filling.
+ * <p>A failed page is retried with jittered backoff until the view changes, which starts a new transfer. The node
+ * receives a record from every node that has it, so up to three times.
  */
 public final class StateTransfer {
 
     /**
-     * Where many nodes come at once, what the first of them were asked would be asked again with each that follows; and
-     * the more there are, the more their news are held up by connections of all to all.
+     * Delay before a transfer starts, so that a burst of joins does not restart it for each one. It grows with the
+     * cluster, because all-to-all connection setup delays the gossip.
      */
     private static final Duration BEGIN_AFTER = Duration.ofMillis(100);
 
@@ -53,7 +54,7 @@ public final class StateTransfer {
     private static final Duration AGAIN_MAX = Duration.ofSeconds(1);
     private static final int DOUBLINGS_MAX = 4;
     private static final Duration SWEEP_DEADLINE = Duration.ofMinutes(1);
-    /** How long to try to reach a node that others do reach. */
+    /** How long to keep trying a member that only other nodes can reach. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
@@ -66,16 +67,16 @@ public final class StateTransfer {
     private final RandomGenerator random;
     private long filling;
     private Set<String> unfinished = Set.of();
-    /** Nodes that have something to copy. */
+    /** The nodes that have data to copy. */
     private Set<String> sources = Set.of();
-    /** Those of them that may not hold all that the ring wants of them. */
+    /** The sources whose own data may be incomplete for the ring. */
     private Set<String> doubtful = Set.of();
-    /** Whether what nobody confirms is let go of when all is copied. */
+    /** True if unconfirmed data must be dropped when the copy ends. */
     private boolean sweeping;
 
     private @Nullable ClusterView target;
 
-    /** @param random for the times between attempts */
+    /** @param random jitters retries */
     public StateTransfer(
             Ownership state,
             LocalStore replica,
@@ -91,14 +92,14 @@ public final class StateTransfer {
         this.random = random;
     }
 
-    /** What is under way counts for nothing; what is held here is doubted, until another filling has confirmed it. */
+    /** Cancels the transfer in progress. Local data stays unconfirmed until a later transfer confirms it. */
     synchronized void abandon() {
         filling++;
         target = null;
         sweeping = true;
     }
 
-    /** Begins, in place of what is under way. */
+    /** Starts a transfer, replacing any that is in progress. */
     void fill(ClusterView view) {
         Set<String> others = new LinkedHashSet<>(view.reachable().keySet());
         others.remove(view.self());
@@ -120,7 +121,7 @@ public final class StateTransfer {
         }
     }
 
-    /** Copies what others hold, now that all tell this node of changes. */
+    /** Starts copying, now that all nodes send this one their writes. */
     private void copy(ClusterView view, long mine) {
         List<String> from;
         synchronized (this) {
@@ -136,7 +137,10 @@ public final class StateTransfer {
         from.forEach(source -> page(new Page(view, source, ScanCursor.START, mine, 0)));
     }
 
-    /** The view has changed: another filling begins, also where the node that is missing is back by then. */
+    /**
+     * Ends a transfer whose source has left the view. The next view starts a new one, even if the source is back by
+     * then.
+     */
     private synchronized void giveUp(long mine) {
         if (mine == filling) {
             target = null;
@@ -148,9 +152,9 @@ public final class StateTransfer {
     }
 
     /**
-     * The waiting for one node to see the same ring.
+     * The wait for one node to see the same ring.
      *
-     * @param heardNanos when it last said anything, or was asked first
+     * @param heardNanos time of its last response, or of the first request
      */
     private record Waiting(ClusterView view, String other, long filling, Duration again, long heardNanos) {
 
@@ -177,8 +181,9 @@ public final class StateTransfer {
                 note(view, other, node, waiting.filling());
                 copyIfAllAgree(view, other, waiting.filling());
             } else if (error != null && nowNanos - waiting.heardNanos() > UNREACHABLE_MAX.toNanos()) {
-                // Others do reach it, or it would be no member. What it coordinates comes by comparison.
-                log.warn("node {} can't be reached from here: filled without it", other);
+                // Other nodes can reach it, or it would not be a member. Anti-entropy delivers the writes it
+                // coordinates.
+                log.warn("node {} is unreachable from this node; continuing state transfer without it", other);
                 copyIfAllAgree(view, other, waiting.filling());
             } else if (!isOver(waiting.filling())) {
                 Waiting next = waiting.next(error == null ? nowNanos : waiting.heardNanos());
@@ -194,9 +199,9 @@ public final class StateTransfer {
     }
 
     /**
-     * A page that is asked for.
+     * A page request.
      *
-     * @param failures how often it could not be had so far
+     * @param failures failed attempts so far
      */
     private record Page(ClusterView view, String source, ScanCursor place, long filling, int failures) {
 
@@ -226,7 +231,7 @@ public final class StateTransfer {
                         return;
                     }
                     if (error != null || copies.node().ring() != page.view().hash()) {
-                        // A node that sees another ring would leave out what it thinks is not ours.
+                        // A node with another ring would omit entries that it thinks we do not own.
                         later(page);
                     } else {
                         take(page, copies);
@@ -234,7 +239,7 @@ public final class StateTransfer {
                 });
     }
 
-    /** Nodes that all lack the same one should not all ask it at the same times. */
+    /** Retries with jitter, so that nodes waiting for the same source do not retry in step. */
     private void later(Page page) {
         timer.after(untilAgain(page.failures()), () -> page(page.again()));
     }
@@ -273,7 +278,7 @@ public final class StateTransfer {
         }
     }
 
-    // ------------------------------------------------------------ what nobody confirms
+    // ------------------------------------------------------------ dropping unconfirmed data
 
     private void sweep(ClusterView view, long mine, int failures) {
         Set<String> sure = new HashSet<>();
@@ -307,25 +312,27 @@ public final class StateTransfer {
                 });
     }
 
-    /** Whether a majority of the homes would have told of it. */
+    /**
+     * Returns true if a quorum of the homes supplied complete data, and so would have sent the instance if it existed.
+     */
     private static boolean isDenied(Collection<String> homes, Set<String> sure) {
         return homes.stream().filter(sure::contains).count() > homes.size() / 2;
     }
 
     private synchronized void note(ClusterView view, String other, ReplicaStatus node, long mine) {
         ClusterMember member = view.reachable().get(other);
-        // How far the other has come may not have been heard here yet; it knows best.
+        // Gossip may lag behind the other node's stage, so trust its own report.
         if (mine == filling && (node.filled() || member == null || member.stage() != NodeStage.JOINING)) {
             sources.add(other);
         }
     }
 
-    /** Takes a node from those that this step waits for; whether it was the last of them. */
+    /** Marks a node as done in the current phase. Returns true if it was the last. */
     private synchronized boolean isDone(String node, long mine) {
         return mine == filling && unfinished.remove(node) && unfinished.isEmpty();
     }
 
-    /** Whether what is under way is for these members and rings. */
+    /** Returns true if the transfer in progress is for the same members and rings. */
     synchronized boolean isFor(ClusterView view) {
         ClusterView of = target;
         return of != null
@@ -334,7 +341,7 @@ public final class StateTransfer {
                 && of.reachable().keySet().equals(view.reachable().keySet());
     }
 
-    /** Whether none has begun after the one of this number. */
+    /** Returns true if no transfer has started after the one with this number. */
     synchronized boolean isLast(long mine) {
         return mine == filling;
     }
@@ -345,9 +352,11 @@ public final class StateTransfer {
                 return;
             }
             sweeping = false;
-            target = null; // should the same ring be to be filled again, that is another filling
+            target = null; // a later transfer for the same ring must start afresh
         }
-        log.info("filled, and seen by {} other nodes", view.reachable().size() - 1);
+        log.info(
+                "state transfer finished; {} other nodes see this node",
+                view.reachable().size() - 1);
         state.filled(view, mine);
     }
 }

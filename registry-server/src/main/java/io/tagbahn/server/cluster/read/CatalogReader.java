@@ -26,10 +26,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * The comings and goings of entries in the cluster, read from the logs of nodes that own them all between them.
+ * Reads the catalog of entries, and its additions and removals, from the change logs of a set of nodes that covers the
+ * ring. No node keeps the whole catalog.
  *
- * <p>Of each entry the log of one node counts, its first owner among these, so that what one node does later than another
- * is not told in the wrong order. A position is good while nobody joins or leaves.
+ * <p>For each entry only one node's log counts: that of its first owner in the set. Otherwise a change that one node
+ * applies late could be reported out of order. A position is taken before the first page; replaying a change that a
+ * page already contains is harmless.
+ *
+ * <p>A join or leave invalidates all positions and readers start over, which is the simplest correct behaviour.
  */
 public final class CatalogReader {
 
@@ -37,7 +41,7 @@ public final class CatalogReader {
     private final Replicas peers;
     private final int charsMax;
 
-    /** @param charsMax characters of entries after which no further node's changes are told at once */
+    /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
     public CatalogReader(Ownership state, Replicas peers, int charsMax) {
         this.state = state;
         this.peers = peers;
@@ -45,29 +49,32 @@ public final class CatalogReader {
     }
 
     /**
-     * How far a reader has come.
+     * A reader's position in the cluster's logs.
      *
-     * @param layout of the ring
-     * @param nodes that are read, and how far
+     * @param layout hash of the ownership for which the position is valid
+     * @param nodes the log position of each node that is read
      */
     public record Position(long layout, Map<String, LogPosition> nodes) {}
 
     /**
-     * What happened since a position.
+     * The changes since a position.
      *
-     * @param present by entry: whether it is there now
-     * @param more whether more can be read at once
+     * @param present for each changed entry, whether it exists now
+     * @param more whether more changes can be read at once
      */
     public record Part(Map<String, Boolean> present, Position next, boolean more) {}
 
     /**
-     * Some entries in the order of their UTF-8 bytes.
+     * A page of entries, ordered by their UTF-8 bytes.
      *
-     * @param last up to which all have been told; absent where there are no more
+     * @param last the entry up to which the page is complete; empty on the last page
      */
     public record Page(List<String> entries, Optional<String> last) {}
 
-    /** Where the logs stand; fails with {@link NotReady} where no whole set of nodes can be read. */
+    /**
+     * Returns the current end of the logs. Fails with {@link NotReady} if the reachable, complete nodes do not cover
+     * the ring.
+     */
     public CompletionStage<Position> position(long deadlineNanos) {
         ClusterView view = state.view();
         ClusterView.Listed ring = view.listed().get(0);
@@ -98,10 +105,11 @@ public final class CatalogReader {
     }
 
     /**
-     * What there is behind an entry, read from the nodes of a position, of which the logs tell what happens later: were it
-     * read from others, what these remove later than the logs say would stay for ever.
+     * Reads the entries after a given one. They come from the nodes of the position, whose logs supply the later
+     * changes. If they came from other owners, an entry that such an owner removes late would stay in the reader's copy
+     * forever.
      *
-     * @return absent where the position is not good any more; fails with {@link NotReady} where a node can't be read
+     * @return empty if the position is no longer valid; fails with {@link NotReady} if a node cannot be read
      */
     public CompletionStage<Optional<Page>> page(
             Position position, Optional<String> after, int limit, long deadlineNanos) {
@@ -119,7 +127,8 @@ public final class CatalogReader {
             if (list.more()) {
                 String end = list.entries().get(list.entries().size() - 1);
                 if (last.isEmpty() || Utf8.ORDER.compare(end, last.get()) < 0) {
-                    last = Optional.of(end); // behind it this node may have more that come before those of others
+                    last = Optional.of(end); // beyond it, this node may have unread entries that sort before those of
+                    // others
                 }
             }
         }
@@ -138,7 +147,7 @@ public final class CatalogReader {
                 : new Page(List.copyOf(entries.subList(0, limit)), Optional.of(entries.get(limit - 1)));
     }
 
-    /** Asks each node of a position; absent where it is not good any more. */
+    /** Sends a request to each node of a position. Returns empty if the position is no longer valid. */
     private <A> CompletionStage<Optional<Map<String, A>>> asked(
             ClusterView view, Position position, BiFunction<String, Replica, CompletionStage<A>> question) {
         if (position.layout() != view.layout()) {
@@ -166,9 +175,9 @@ public final class CatalogReader {
     }
 
     /**
-     * What happened since a position, up to so many changes at each node.
+     * Reads the changes since a position, up to {@code limit} from each node.
      *
-     * @return absent where the position is not good any more; fails with {@link NotReady} where a node can't be read
+     * @return empty if the position is no longer valid; fails with {@link NotReady} if a node cannot be read
      */
     public CompletionStage<Optional<Part>> since(Position position, int limit, long deadlineNanos) {
         ClusterView view = state.view();
@@ -193,7 +202,7 @@ public final class CatalogReader {
             LoggedChanges changes = node.getValue();
             LogPosition before = position.nodes().get(node.getKey());
             if (chars >= charsMax && before != null) {
-                next.put(node.getKey(), before); // this node's are for the next call
+                next.put(node.getKey(), before); // left for the next call
                 more = true;
                 continue;
             }
@@ -206,7 +215,7 @@ public final class CatalogReader {
                     chars += change.entry().length();
                 }
             }
-            // Parts may be shorter than asked for: only an empty one is certainly the last.
+            // A response may be shorter than requested. Only an empty one is certainly the last.
             more |= !changes.changes().isEmpty() && changes.changes().size() * 2 >= limit;
             next.put(node.getKey(), changes.next());
         }
@@ -223,8 +232,9 @@ public final class CatalogReader {
         return false;
     }
 
-    /** What callers are told where part of the entries is out of reach. */
+    /** Returns the error for a read that cannot reach all entries. */
     public static NotReady incomplete() {
-        return new NotReady("not all nodes that hold entries can be reached", Optional.of(Duration.ofSeconds(1)));
+        return new NotReady(
+                "some nodes that store entries are unreachable; retry later", Optional.of(Duration.ofSeconds(1)));
     }
 }

@@ -20,17 +20,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that changes answers anywhere in the cluster, as it happens: the logs of a smallest set of nodes that hold all
- * entries are read, each by one call that waits, for as long as somebody wants them.
+ * Streams every change in the cluster that can affect a lookup. It long-polls the change logs of a smallest set of
+ * nodes that covers the ring, for as long as the feed is requested. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
 
-    /** Is told on any thread, and must return at once. */
+    /** Receives changes on any thread. Must not block. */
     public interface Listener {
 
         void changed(List<LoggedChange> changes);
 
-        /** Anything may have changed. */
+        /** Signals a gap: anything may have changed. */
         void missed();
     }
 
@@ -46,7 +46,7 @@ public final class ChangeFeed implements AutoCloseable {
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final Listener listener;
-    /** The nodes that are read; guarded by this. */
+    /** The nodes being followed. Guarded by this. */
     private final Map<String, Follower> followers = new HashMap<>();
 
     private boolean running;
@@ -69,7 +69,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** Reads for half a minute from now on, unless it does already. */
+    /** Starts the feed if needed, and keeps it running for 30 s from now. */
     public synchronized void want() {
         wantedUntilNanos = ticker.getAsLong() + WANTED.toNanos();
         if (!running && !closed) {
@@ -78,14 +78,17 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
-    /** Whether all nodes are being read, so that nothing is missed without {@link Listener#missed} telling. */
+    /**
+     * Returns true if the followed nodes cover the ring, so that every change is reported, at least through
+     * {@link Listener#missed}.
+     */
     public synchronized boolean isWhole() {
         return running
                 && followers.keySet().equals(cover())
                 && followers.values().stream().allMatch(follower -> follower.live);
     }
 
-    /** The nodes that are read: an answer of another one may change without being told of. */
+    /** Returns the nodes being followed. A result read from another node may change without a notification. */
     public synchronized Set<String> followed() {
         return Set.copyOf(followers.keySet());
     }
@@ -94,7 +97,7 @@ public final class ChangeFeed implements AutoCloseable {
         return state.view().listed().get(0).cover(Set.of()).nodes();
     }
 
-    /** Sees to it that those nodes are read that ought to be. */
+    /** Adjusts the followers to the current view. */
     private synchronized void check() {
         if (closed || wantedUntilNanos - ticker.getAsLong() <= 0) {
             running = false;
@@ -122,7 +125,7 @@ public final class ChangeFeed implements AutoCloseable {
         timer.after(CHECK, this::check);
     }
 
-    /** The reading of one node. */
+    /** Long-polls one node's log. */
     private final class Follower {
         private final String node;
         private volatile @Nullable LogPosition position;

@@ -13,9 +13,9 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A page of all entries: a smallest set of nodes that own them all between them is asked, and what they say is merged.
+ * Lists one page of the cluster's entries by merging the sorted pages of a set of nodes that covers the ring.
  *
- * <p>Nodes that fail or aren't filled are replaced by others as far as there are any.
+ * <p>Nodes that fail or are incomplete are replaced by other owners, if there are any.
  */
 public final class EntryListing {
 
@@ -74,7 +74,7 @@ public final class EntryListing {
             if (head.at() + 1 < head.entries().size()) {
                 heads.add(new Cursor(head.entries(), head.at() + 1));
             } else if (endsEarly(answers, head.entries())) {
-                // Behind its last entry this node may have more that come before those of others.
+                // Beyond its last entry, this node may have unread ones that sort before those of others.
                 more = true;
                 break;
             }

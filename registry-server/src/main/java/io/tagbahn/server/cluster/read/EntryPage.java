@@ -4,9 +4,9 @@ package io.tagbahn.server.cluster.read;
 import java.util.List;
 
 /**
- * Entries of the whole cluster in the order of their UTF-8 bytes.
+ * A page of the cluster's entries, ordered by their UTF-8 bytes.
  *
- * @param more whether there are more behind the last one
+ * @param more whether more entries follow
  * @param degraded whether some may be missing
  */
 public record EntryPage(List<String> entries, boolean more, boolean degraded) {}

@@ -5,7 +5,7 @@ import io.tagbahn.server.cluster.ClusterConfig;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** How long nodes have taken to answer lately, as far as it says when to ask another one as well. */
+/** Derives the hedging delay from the 95th percentile of recent lookup latencies, within fixed bounds. Thread-safe. */
 public final class HedgeDelay {
 
     private static final int KEPT = 128;
@@ -25,7 +25,7 @@ public final class HedgeDelay {
         }
     }
 
-    /** After how long another node is worth a question. */
+    /** Returns how long to wait before also asking the next owner. */
     Duration hedge() {
         return Duration.ofNanos(hedgeNanos);
     }

@@ -25,12 +25,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question for entries, asked of their owners: one call to each node that is needed, the nearest owner of each entry
- * first; of hot entries, any.
+ * A hedged lookup of entries at their owners. It asks the nearest owner of each entry, with one call per node. For a
+ * hot entry it asks any owner, and preferred nodes come before nearer ones.
  *
- * <p>Where nodes are preferred, their answers come before those of nearer ones. An owner that fails, does not answer in
- * the usual time or does not hold all of an entry is helped by the next one of the entry. The question ends when each
- * entry has an answer or no owner left, and at its deadline in any case.
+ * <p>If an owner fails, is slower than the {@link HedgeDelay}, or has incomplete data, the next owner is asked too. The
+ * lookup ends when every entry has a complete response or no owner left, and at its deadline at the latest.
  */
 public final class HedgedLookup {
 
@@ -50,19 +49,22 @@ public final class HedgedLookup {
     private int open;
     private boolean holding;
 
-    /** A node that can be asked; the lower its numbers, the sooner. */
+    /** A candidate owner. Lower numbers are asked first. */
     private record Near(Replica replica, int usability, int distance) {}
 
     private static final Comparator<Near> NEAREST = Comparator.comparingInt(near -> near.usability() + near.distance());
 
-    /** Whoever holds it here answers by itself; all others are as good as each other. */
+    /**
+     * The order for hot entries: this node first, since a remote call costs more than it saves; all others rank
+     * equally.
+     */
     private static final Comparator<Near> ANY =
             Comparator.comparingInt(near -> near.usability() + Math.min(1, near.distance()));
 
     private static final int NOT_PREFERRED = 10;
     private static final int STALLED = 100;
 
-    /** How far one entry has come. */
+    /** The progress of one entry. */
     private static final class Asked {
         private final String entry;
         private final boolean ownedHere;
@@ -102,7 +104,11 @@ public final class HedgedLookup {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** @param preferred the nodes that are asked rather than others that are nearer */
+    /**
+     * Starts a lookup.
+     *
+     * @param preferred owners to ask before nearer ones
+     */
     public static CompletionStage<LookupResult> of(
             List<String> entries,
             Set<String> preferred,
@@ -140,7 +146,7 @@ public final class HedgedLookup {
         concludeIfDone();
     }
 
-    /** The owner that is asked next; none where all have been. */
+    /** Returns the next owner to ask, or null if all have been asked. */
     private @Nullable Replica next(Asked of) {
         if (of.ownedHere && of.next == 0) {
             of.next++;
@@ -154,7 +160,7 @@ public final class HedgedLookup {
         return of.next < owners.size() ? owners.get(of.next++).replica() : null;
     }
 
-    /** The owners of an entry in the order in which they are asked. This node comes first, where nobody is preferred. */
+    /** Returns an entry's owners in the order to ask them. This node is first unless others are preferred. */
     private List<Near> owners(String entry) {
         List<Near> owners = new ArrayList<>();
         for (String owner : view.owners(entry)) {
@@ -183,7 +189,7 @@ public final class HedgedLookup {
                 + (preferred.isEmpty() || preferred.contains(owner.id()) ? 0 : NOT_PREFERRED);
     }
 
-    /** Asks the next owner of each of these entries, one call for each node. */
+    /** Asks the next owner of each of these entries, with one call per node. */
     private void ask(List<Integer> places) {
         Map<Replica, List<Integer>> byNode = new LinkedHashMap<>();
         synchronized (this) {
@@ -256,7 +262,7 @@ public final class HedgedLookup {
         ask(again);
     }
 
-    /** What owners that hold a part know between them; each instance once. */
+    /** Returns the union of two partial results, with each instance once. */
     static List<InstanceView> united(@Nullable List<InstanceView> some, List<InstanceView> more) {
         if (some == null) {
             return more;

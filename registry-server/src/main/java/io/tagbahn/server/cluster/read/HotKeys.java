@@ -9,12 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * The entries that this node is asked for most, by far: their reads are spread over all owners, where those of others go to
- * the nearest one.
+ * Detects hot keys: the entries looked up far more often than the rest. Their reads rotate among all owners instead of
+ * going to the nearest. Thread-safe.
  *
- * <p>One question in {@value #SAMPLED} is looked at. Counters are few, and whoever is asked for seldom gives its counter up
- * (Misra, Gries, "Finding repeated elements", 1982): an entry that makes up more than one in {@value #COUNTERS_MAX} of
- * the questions is found in any case. May be used by many threads.
+ * <p>It samples one lookup in {@value #SAMPLED} and counts with the Misra-Gries algorithm ("Finding repeated elements",
+ * 1982). An entry that makes up more than one in {@value #COUNTERS_MAX} of the samples is always found.
  */
 public final class HotKeys {
 
@@ -31,12 +30,12 @@ public final class HotKeys {
     private boolean begun;
     private volatile Set<String> hot = Set.of();
 
-    /** @param hotPerSecond questions a second from which on an entry is hot; 0 where none ever is */
+    /** @param hotPerSecond lookups per second at which an entry becomes hot; 0 disables detection */
     public HotKeys(int hotPerSecond) {
         this.hotPerSecond = hotPerSecond;
     }
 
-    /** Whether an entry is hot, of which somebody asks now. */
+    /** Counts a lookup and returns true if its entry is hot. */
     boolean isHot(String entry, long nowNanos) {
         if (hotPerSecond == 0) {
             return false;
@@ -48,7 +47,7 @@ public final class HotKeys {
         return !now.isEmpty() && now.contains(entry);
     }
 
-    /** A number that is another one each time. */
+    /** Returns a rotating non-negative counter, for round-robin. */
     int turn() {
         return turn.incrementAndGet() & Integer.MAX_VALUE;
     }

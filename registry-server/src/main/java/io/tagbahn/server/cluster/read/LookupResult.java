@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the cluster holds under entries.
+ * The result of a lookup across the cluster.
  *
- * @param peers in the order of the question
+ * @param peers the instances under each entry, in request order
  * @param degraded whether some of it may be incomplete or stale
- * @param answered whether any node that holds an entry in full has answered for it; otherwise nothing is known
- * @param by the nodes whose answers these are
+ * @param answered whether at least one entry got a complete response; if not, the result says nothing
+ * @param by the nodes that supplied the result
  */
 public record LookupResult(List<List<InstanceView>> peers, boolean degraded, boolean answered, Set<String> by) {}

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records of registrations in the order of their buckets and ids.
+ * A page of the cluster's records, ordered by bucket and instance id.
  *
- * @param next where to read on; absent at the end
- * @param degraded whether some may be missing or past their end
+ * @param next the cursor of the next page; empty on the last
+ * @param degraded whether some records may be missing or expired
  */
 public record RecordList(List<Change.RecordCopy> records, Optional<ScanCursor> next, boolean degraded) {
 

@@ -19,15 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A page of the records that this node answers for, where several nodes are asked for all that there are.
+ * Builds this node's page of a cluster-wide record listing: the records whose first home, among the nodes asked, it is.
  *
- * <p>It ends where it is full, or where enough was looked at: writes wait meanwhile. One record always fits.
+ * <p>The page ends when it is full or enough instances were scanned, because writes wait meanwhile. One record always
+ * fits.
  */
 public final class RecordPage {
 
-    /** Records of one page, whatever is asked for. */
+    /** Maximum records per page, whatever the request's limit. */
     static final int RECORDS_MAX = 1_000;
-    /** Instances looked at for one page, wanted or not. */
+    /** Maximum instances scanned for one page, included or not. */
     private static final int LOOKS_MAX = 5_000;
 
     private final String self;
@@ -42,8 +43,8 @@ public final class RecordPage {
     private boolean full;
 
     /**
-     * @param among the nodes that are asked
-     * @param bytesMax of all records in one message
+     * @param among all nodes that are being asked
+     * @param bytesMax bytes of records in one message
      */
     public RecordPage(String self, ClusterView view, Set<String> among, int limit, int bytesMax) {
         this.self = self;

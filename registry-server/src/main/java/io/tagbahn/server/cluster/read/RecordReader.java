@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The records of all registrations in the cluster, read from their homes a page at a time, or one by its id. */
+/** Reads records from their homes: all of them page by page, or one by its instance id. */
 public final class RecordReader {
 
     private static final Comparator<Change.RecordCopy> ORDER = Comparator.comparingInt(
@@ -41,7 +41,7 @@ public final class RecordReader {
         this.peers = peers;
     }
 
-    /** A page from a place on; fails with {@link NotReady} where nobody can be reached. */
+    /** Reads a page from a cursor. Fails with {@link NotReady} if no node is reachable. */
     public CompletionStage<RecordList> page(ScanCursor from, int limit, long deadlineNanos) {
         return page(from, limit, Set.of(), deadlineNanos);
     }
@@ -75,7 +75,7 @@ public final class RecordReader {
         }
         return Futures.all(asked).thenCompose(done -> {
             if (!lost.isEmpty()) {
-                // Others are homes of what these were to answer for.
+                // Retry without the failed nodes, so that the next homes supply their records.
                 Set<String> out = new HashSet<>(failed);
                 out.addAll(lost);
                 return page(from, limit, out, deadlineNanos);
@@ -93,7 +93,7 @@ public final class RecordReader {
                     || !copies.node().filled();
             if (copies.next().isPresent()
                     && (end.isEmpty() || isBefore(copies.next().get(), end.get()))) {
-                end = copies.next(); // behind it this node may have more that come before those of others
+                end = copies.next(); // beyond it, this node may have unread records that sort before those of others
             }
         }
         Map<InstanceId, Change.RecordCopy> byId = new HashMap<>();
@@ -139,9 +139,9 @@ public final class RecordReader {
     }
 
     /**
-     * The record of one instance, as the newest of its homes has it; absent where none of them knows any.
+     * Reads an instance's record from all its homes and returns the newest, or empty if there is none.
      *
-     * @return fails with {@link NotReady} where none of them can be reached
+     * @return fails with {@link NotReady} if no home is reachable
      */
     public CompletionStage<Optional<Change.RecordCopy>> of(InstanceId id, long deadlineNanos) {
         ClusterView view = state.view();

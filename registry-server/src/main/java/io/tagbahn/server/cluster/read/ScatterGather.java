@@ -22,12 +22,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A question to a smallest set of nodes that hold all entries between them.
+ * Scatter-gather: sends a request to a smallest set of nodes that covers the ring, and collects the responses.
  *
- * <p>Nodes that fail or aren't whole are replaced by others as far as there are any.
+ * <p>Nodes that fail or are incomplete are replaced by other owners, if there are any.
  *
  * @param <P> the role that receives the request
- * @param <A> the answer of a node
+ * @param <A> the response of one node
  */
 public final class ScatterGather<P, A> {
 
@@ -41,13 +41,13 @@ public final class ScatterGather<P, A> {
     private @Nullable RegistryException refusal;
 
     /**
-     * What the nodes said.
+     * The collected responses.
      *
-     * @param whole the nodes whose answers are whole together; none where there are no such
+     * @param whole the nodes whose responses together are complete; empty if there is no such set
      */
     public record Answers<A>(Map<String, A> byNode, Set<String> whole, boolean degraded) {}
 
-    /** @param isFinal whether an error is one of the question, which no other node would answer otherwise */
+    /** @param isFinal true for an error that ends the request, because asking another node would not help */
     public ScatterGather(
             ClusterView view,
             PeerLookup<P> peers,
@@ -83,8 +83,8 @@ public final class ScatterGather<P, A> {
     }
 
     /**
-     * Nodes whose answers are whole together, as far as is known: by the ring that is read, or by one before it while nodes
-     * are being filled for this one.
+     * Returns a set of nodes that, as far as is known, covers a ring completely. It tries the current ring first, then
+     * previous ones, which stay complete during the state transfer after a crash.
      */
     private Optional<Set<String>> whole() {
         for (ClusterView.Listed ring : view.listed()) {

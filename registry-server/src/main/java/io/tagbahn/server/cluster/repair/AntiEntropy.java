@@ -43,11 +43,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A round in which this node sees to it that all nodes hold what they should of the instances that it is a home of.
+ * One anti-entropy round for the instances whose home this node is.
  *
- * <p>It compares hashes by bucket with each node, and asks for particulars of buckets that differ. What a node lacks it
- * is sent; what it knows better is fetched; what this node knows nothing of is asked of its other homes, and taken out
- * where none of them knows it. Records of which this node is no home any more go to their homes first, then from here.
+ * <p>It compares hashes of 1,024 buckets with each other node (8 kB per node), and gets per-instance digests for the
+ * buckets that differ. It sends what the other node lacks and fetches what is newer there. For an instance unknown here
+ * it asks the other homes, and deletes it only if a quorum responds and none has it. Records whose home this node no
+ * longer is are sent to their homes and then dropped.
  */
 public final class AntiEntropy {
 
@@ -71,26 +72,26 @@ public final class AntiEntropy {
         this.ticker = ticker;
     }
 
-    /** What this node holds, and what follows from it for the others. */
+    /** The result of scanning the local store: the bucket hashes expected of each node, and local anomalies. */
     private static final class Survey {
         private final Map<String, long[]> digests = new HashMap<>();
         private final List<InstanceSnapshot> misplaced = new ArrayList<>();
-        /** Posted under entries that this node doesn't own: by messages that came after a change of the ring. */
+        /** Instances posted under entries that this node does not own, by messages that arrived after a ring change. */
         private final List<InstanceId> strays = new ArrayList<>();
 
         long[] digest(String node) {
             return digests.computeIfAbsent(node, unused -> new long[Buckets.COUNT]);
         }
 
-        /** Held without a record, although this node is a home of theirs. */
+        /** Instances with postings but no record here, although this node is their home. */
         private final List<InstanceDigest> doubted = new ArrayList<>();
     }
 
     /**
-     * Completes when the round is over, with how many instances were sent or taken out anywhere.
+     * Runs a round and returns the number of copies sent, removed or moved.
      *
-     * <p>Each time the first homes compare, and then those of another rank: a first home may not reach a node that
-     * others do.
+     * <p>Each round compares as first home, and then as home of one other rank in rotation, because a first home may be
+     * unable to reach a node that others can.
      */
     CompletionStage<Integer> round() {
         int other = 1 + rounds.getAndIncrement() % (ClusterView.HOMES - 1);
@@ -157,7 +158,7 @@ public final class AntiEntropy {
         }
     }
 
-    /** The deregistrations that this node compares, as the home of this rank. */
+    /** Returns the deregistration tombstones in a bucket for which this node is the home of this rank. */
     private static List<Tombstone> tombstones(
             RegistrationStore store, ExpectedCopies shares, String self, int rank, int bucket, Now now) {
         List<Tombstone> gone = store.gone(bucket, now);
@@ -175,7 +176,7 @@ public final class AntiEntropy {
                         sum[0] += count;
                     }
                 } else {
-                    log.debug("a repair ended early: {}", error.toString());
+                    log.debug("an anti-entropy exchange ended early: {}", error.toString());
                 }
             }));
         }
@@ -224,7 +225,7 @@ public final class AntiEntropy {
                 .thenCombine(resolve(view, peer.id(), repair.doubted(), deadlineNanos), Integer::sum);
     }
 
-    /** Takes over what a node knows of instances. */
+    /** Fetches a node's copies of instances and merges them into the local store. */
     private CompletionStage<Void> fetch(ClusterView view, Replica peer, List<InstanceId> ids, long deadlineNanos) {
         return copying.fetch(peer, view.self(), ids, deadlineNanos, copies -> takeOver(copies, deadlineNanos));
     }
@@ -233,7 +234,7 @@ public final class AntiEntropy {
         return replica.take(copies.changes(), deadlineNanos).thenAccept(taken -> {});
     }
 
-    /** What a node lacks of instances, worked out as it is sent. */
+    /** Sends a node its share of instances. Each batch is read from the store just before it is sent. */
     private CompletionStage<Integer> sendRecords(
             ExpectedCopies shares, Replica peer, List<InstanceId> ids, long deadlineNanos) {
         if (ids.isEmpty()) {
@@ -247,9 +248,9 @@ public final class AntiEntropy {
     }
 
     /**
-     * What is sent at a time.
+     * One message's worth of changes.
      *
-     * @param of how many instances
+     * @param of the number of instances it covers
      */
     private record Batch(List<Change> changes, int of) {}
 
@@ -273,7 +274,7 @@ public final class AntiEntropy {
         return copying.send(peer, changes, deadlineNanos, (sent, applied) -> heed(sent, applied, deadlineNanos));
     }
 
-    /** An instance that was deregistered elsewhere is gone here too. */
+    /** Applies locally the deregistrations that the receiver reported. */
     private CompletionStage<Void> heed(List<Change> sent, ApplyResponse applied, long deadlineNanos) {
         List<Change> gone = new ArrayList<>();
         for (int i = 0; i < Math.min(sent.size(), applied.outcomes().size()); i++) {
@@ -291,9 +292,9 @@ public final class AntiEntropy {
         });
     }
 
-    // ------------------------------------------------------------ what the first home knows nothing of
+    // ------------------------------------------------------------ instances without a record here
 
-    /** Asks the homes for instances of which a node holds something and this node no record. */
+    /** Asks the other homes about instances of which some node has data and this node has no record. */
     private CompletionStage<Integer> resolve(
             ClusterView view, String holder, List<InstanceDigest> doubted, long deadlineNanos) {
         if (doubted.isEmpty()) {
@@ -312,7 +313,8 @@ public final class AntiEntropy {
         byHome.forEach((home, ids) -> {
             CompletionStage<Void> fetched = peers.get(home, view)
                     .<CompletionStage<Void>>map(peer -> fetch(view, peer, ids, deadlineNanos))
-                    .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(home + " is gone")));
+                    .orElseGet(() -> CompletableFuture.failedFuture(
+                            new IllegalStateException("node " + home + " is no longer a member")));
             asked.add(fetched.whenComplete((done, error) -> {
                 if (error != null) {
                     synchronized (silent) {
@@ -344,7 +346,7 @@ public final class AntiEntropy {
                         Optional<InstanceSnapshot> record =
                                 store.held(holding.id(), now).filter(InstanceSnapshot::home);
                         if (record.isPresent()) {
-                            // A newer one, of which the holder should hold nothing any more.
+                            // A record has turned up. Send the holder its share, which may be nothing.
                             removals.add(shares.shareOf(holder, record.get()));
                         } else if (isDenied(view.futureHomes(holding.id()), silent)) {
                             removals.add(new Change.Removal(holding.id(), holding.generation(), true));
@@ -357,13 +359,13 @@ public final class AntiEntropy {
                         .orElseGet(() -> CompletableFuture.completedFuture(0)));
     }
 
-    /** Whether a majority of the homes has answered, this node among them. */
+    /** Returns true if a quorum of the homes has responded, counting this node. */
     private static boolean isDenied(Collection<String> homes, Set<String> silent) {
         long answered = homes.stream().filter(home -> !silent.contains(home)).count();
         return answered > homes.size() / 2;
     }
 
-    // ------------------------------------------------------------ records that belong elsewhere
+    // ------------------------------------------------------------ misplaced records
 
     private static void count(List<Change> told, ApplyResponse applied, Map<InstanceId, Integer> taken) {
         synchronized (taken) {

@@ -11,12 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When a node repairs: now and then, and a few times in a row once nodes are back that were apart, since each side may
- * hold what the other was never told of.
+ * Schedules anti-entropy rounds: periodically with jitter, and several in quick succession after a partition heals,
+ * because each side may have writes that the other missed. Thread-safe.
  */
 public final class AntiEntropySchedule {
 
-    /** Homes of each rank compare; what one round has brought home, the next one spreads from there. */
+    /**
+     * Rounds after a partition heals. Every home rank compares, and what one round brings to a home, the next sends on
+     * to the owners.
+     */
     private static final int AFTER_REUNION = 2 * (ClusterView.HOMES - 1);
 
     private static final Duration SOON = Duration.ofMillis(300);
@@ -35,7 +38,10 @@ public final class AntiEntropySchedule {
     private int hurried;
     private boolean closed;
 
-    /** @param random for the times: nodes that were started together should not repair together */
+    /**
+     * @param random jitters the interval by a factor of 0.5 to 1.5, so that nodes started together do not repair
+     *     together
+     */
     public AntiEntropySchedule(AntiEntropy repairer, Duration interval, Scheduler timer, RandomGenerator random) {
         this.repairer = repairer;
         this.interval = interval;
@@ -47,7 +53,10 @@ public final class AntiEntropySchedule {
         next = timer.after(untilNext(), this::round);
     }
 
-    /** Nodes that were apart agree again on who owns what. */
+    /**
+     * Starts the quick rounds. Call only once the ring has settled; earlier, copies for the old rings would look like
+     * surplus.
+     */
     public synchronized void reunited() {
         hurried = AFTER_REUNION;
         if (!isUnderWay && !closed) {
@@ -74,7 +83,7 @@ public final class AntiEntropySchedule {
                 done.increment();
                 copies.add(count);
                 if (count > 0) {
-                    log.info("repaired {} copies", count);
+                    log.info("anti-entropy repaired {} copies", count);
                 }
             } else {
                 failed.increment();
@@ -88,7 +97,7 @@ public final class AntiEntropySchedule {
             }
             if (error != null) {
                 log.warn(
-                        "a round of repair ended early: {}",
+                        "an anti-entropy round ended early: {}",
                         Futures.cause(error).toString());
             }
         });
@@ -99,17 +108,17 @@ public final class AntiEntropySchedule {
         next.cancel();
     }
 
-    /** Rounds that were finished, in all. */
+    /** Returns the total of completed rounds. */
     public long done() {
         return done.sum();
     }
 
-    /** Rounds that ended early, in all. */
+    /** Returns the total of rounds that ended early. */
     public long failed() {
         return failed.sum();
     }
 
-    /** Copies that were sent, taken out or moved, in all. */
+    /** Returns the total of copies sent, removed or moved. */
     public long copies() {
         return copies.sum();
     }

@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is held here, as another node should hold it, in messages of bounded size that cost bounded work each.
+ * Builds pages of the local data that another node should have, for state transfer and anti-entropy.
  *
- * <p>A page ends where the next copy wouldn't fit, or where enough was looked at: writes wait meanwhile. One copy
- * always fits.
+ * <p>A page ends when the next copy would not fit or enough entries were scanned, because writes wait meanwhile. One
+ * copy always fits.
  */
 public final class CopyPages {
 
     private static final int COPIES_MAX = 1_000;
-    /** Entries looked at for one page, wanted or not: each costs a look at the ring. */
+    /** Maximum entries scanned for one page, included or not. Each costs a ring lookup. */
     private static final int LOOKS_MAX = 10_000;
 
     private final Asked asked;
@@ -38,11 +38,11 @@ public final class CopyPages {
     private int looks;
 
     /**
-     * What is asked for.
+     * A request for copies.
      *
-     * @param self the node that answers
-     * @param asker the node that should hold it
-     * @param bytesMax of all copies in one message
+     * @param self the responding node
+     * @param asker the node that should have the data
+     * @param bytesMax bytes of copies in one message
      */
     public record Asked(
             String self, String asker, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
@@ -59,12 +59,14 @@ public final class CopyPages {
         this.now = now;
     }
 
-    /** All that the asker should hold, from a place on. */
+    /** Returns a page of everything the requester should have, from a cursor. */
     public static CopyPage page(Asked asked, ScanCursor from, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).from(from);
     }
 
-    /** What the asker should hold of these; where the answer ends early, it says behind which of them. */
+    /**
+     * Returns the requester's share of these instances. If the page ends early, its cursor names the last one covered.
+     */
     public static CopyPage of(Asked asked, List<InstanceId> ids, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).of(ids);
     }
@@ -84,7 +86,7 @@ public final class CopyPages {
         return answer(Optional.empty());
     }
 
-    /** Where it stopped in this bucket, if it did. */
+    /** Adds a bucket's copies. Returns the cursor at which the page became full, if it did. */
     private Optional<ScanCursor> bucket(int bucket, Optional<InstanceId> after) {
         int before = changes.size();
         looks++;
@@ -110,7 +112,7 @@ public final class CopyPages {
             return Optional.empty();
         }
         if (taken.isEmpty() && after.isEmpty()) {
-            // Those that are gone come again with the bucket.
+            // The next page starts this bucket again and includes its tombstones.
             changes.subList(before, changes.size()).clear();
         }
         return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
@@ -142,7 +144,7 @@ public final class CopyPages {
         return changes.size() >= COPIES_MAX || looks >= LOOKS_MAX || bytes >= asked.bytesMax();
     }
 
-    /** Whether there was room for it, if there is any. */
+    /** Adds the copy, if any. Returns false if it does not fit. */
     private boolean take(Optional<Change> copy, boolean whateverItTakes) {
         if (copy.isEmpty()) {
             return true;

@@ -14,18 +14,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The sending and fetching of copies of many instances, in messages of bounded size, one after the other. */
+/** Sends and fetches the copies of many instances in messages of bounded size, one message at a time. */
 public final class CopyTransfer {
 
-    /** Changes in one message. */
+    /** Maximum changes in one message. */
     public static final int CHANGES_MAX = 500;
 
-    /** Instances that are asked for in one message. */
+    /** Maximum instance ids in one request. */
     private static final int IDS_MAX = 1_000;
 
     private final int bytesMax;
 
-    /** @param bytesMax of what one message holds; one copy alone may take more */
+    /** @param bytesMax bytes in one message; a single copy may be larger */
     public CopyTransfer(int bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -35,9 +35,9 @@ public final class CopyTransfer {
     }
 
     /**
-     * Fetches what some node should hold of instances, as far as it is held at another.
+     * Fetches from one node the share that {@code node} should have of these instances.
      *
-     * @param taking what is done with each answer before more is asked for
+     * @param taking handles each page before the next is requested
      */
     public CompletionStage<Void> fetch(
             Replica from,
@@ -56,22 +56,22 @@ public final class CopyTransfer {
         });
     }
 
-    /** Of how many of the instances the answer tells: of one at least. */
+    /** Returns how many of the requested instances the page covers, at least one. */
     private static int answered(Replica from, List<InstanceId> asked, CopyPage copies) {
         if (copies.next().isEmpty()) {
             return asked.size();
         }
         int last = copies.next().get().after().map(asked::indexOf).orElse(-1);
         if (last < 0) {
-            throw new RegistryFault("node " + from.id() + " goes on behind an instance that it was not asked for");
+            throw new RegistryFault("node " + from.id() + " returned a cursor for an instance that was not requested");
         }
         return last + 1;
     }
 
     /**
-     * Sends changes; answers how many.
+     * Sends changes and returns how many.
      *
-     * @param heeding what is done about the answer to each message before the next is sent
+     * @param heeding handles the response to each message before the next is sent
      */
     CompletionStage<Integer> send(
             Replica to,

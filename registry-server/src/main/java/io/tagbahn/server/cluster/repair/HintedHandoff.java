@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hinted handoff: periodically sends each reachable node the writes that it missed, in batches.
+ * Hinted handoff: every 500 ms, sends each reachable node the writes that it missed, in batches.
  *
- * <p>Hints are bounded in number and age. Anti-entropy repairs whatever is dropped.
+ * <p>Hints are bounded in number and age, and leases keep expiring while they wait. Anti-entropy repairs whatever is
+ * dropped.
  */
 public final class HintedHandoff {
 
@@ -68,7 +69,7 @@ public final class HintedHandoff {
         long nowNanos = ticker.getAsLong();
         long untilNanos = nowNanos + config.peerTimeout().toNanos();
         if (peer.isStalled()) {
-            // An answer ends the stall, and what it has missed is due at once.
+            // Ping it. A response ends the stall, and the hints are then sent at once.
             peer.hello(untilNanos).thenAccept(there -> sendHints(peer));
             return;
         }
@@ -83,7 +84,7 @@ public final class HintedHandoff {
                 changes.forEach(change -> hints.add(peer.id(), change, nowNanos));
             } else if (!closed) {
                 log.warn(
-                        "node {} can't be told of {} changes: {}",
+                        "hinted handoff to node {} failed; dropping {} hints: {}",
                         peer.id(),
                         changes.size(),
                         Futures.cause(error).toString());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Anti-entropy and hinted handoff. */
+/** Anti-entropy and hinted handoff, which deliver the writes that a node has missed. */
 @NullMarked
 package io.tagbahn.server.cluster.repair;
 

@@ -39,23 +39,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's own share of the data: the store, with the thread that owns it.
+ * This node's store together with its single writer thread. Thread-safe.
  *
- * <p>Writes queue for that thread, but for brief ones that find the store free. Reads are answered on the caller's thread, without locks. What is written here goes
- * nowhere else.
+ * <p>Writes queue for that thread, except short ones that find the store idle. Reads run lock-free on the caller's
+ * thread. Nothing written here is replicated; that is the coordinator's job.
  */
 public final class LocalStore implements AutoCloseable {
 
-    /** How often operators' words are kept when only the time of an instance's leaving has changed. */
+    /** How often status overrides are persisted if only the time at which an instance left has changed. */
     private static final Duration KEEP_INTERVAL = Duration.ofSeconds(10);
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     private static final int BUCKETS_PER_TURN = 64;
-    /** Instances after which a turn of a walk ends with the bucket. */
+    /** Number of instances after which one turn of a scan stops at the end of the bucket. */
     private static final int INSTANCES_PER_TURN = 250;
 
-    /** Entries or leases up to which a write is brief: it takes about as long as reading its call did. */
+    /**
+     * Maximum entries or leases of a short write. Such a write takes about as long as decoding its request, and less
+     * than waking the writer.
+     */
     private static final int BRIEF_MAX = 1_024;
 
     private static final Logger log = LoggerFactory.getLogger(LocalStore.class);
@@ -66,7 +69,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable refusalListener = () -> {};
 
-    // Of the writing thread only, until it has ended.
+    // Confined to the writer until it has stopped.
     private long keptVersion;
     private long keptNanos;
     private long reportedNanos;
@@ -74,7 +77,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile int leases;
     private final LongAdder expired = new LongAdder();
 
-    /** @param writesQueuedMax writes that may wait; more are refused */
+    /** @param writesQueuedMax capacity of the write queue; further writes are rejected */
     public LocalStore(
             StoreLimits limits,
             LeaseTerms terms,
@@ -106,7 +109,7 @@ public final class LocalStore implements AutoCloseable {
         this.keptVersion = store.operatorStatusesVersion();
     }
 
-    /** Who is told of entries that come and go; before {@link #start}. */
+    /** Sets the listener for additions and removals of entries. Call before {@link #start}. */
     public void onEntries(EntryListener listener) {
         store.onEntries(listener);
     }
@@ -115,9 +118,9 @@ public final class LocalStore implements AutoCloseable {
         writes.start();
     }
 
-    // ------------------------------------------------------------ writes, in the order in which they are queued
+    // ------------------------------------------------------------ writes, executed in queue order
 
-    /** As {@link RegistrationStore#register}. */
+    /** Queues {@link RegistrationStore#register}. */
     public CompletionStage<RegisterResult> register(RegisterCommand command, long deadlineNanos) {
         return write(
                 command.instance().id(),
@@ -126,17 +129,17 @@ public final class LocalStore implements AutoCloseable {
                 (held, now) -> held.register(command, now));
     }
 
-    /** As {@link RegistrationStore#heartbeat}. */
+    /** Queues {@link RegistrationStore#heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
         return writes.submit(deadlineNanos, () -> leases.size() <= BRIEF_MAX, now -> store.heartbeat(leases, now));
     }
 
-    /** As {@link RegistrationStore#deregister}. */
+    /** Queues {@link RegistrationStore#deregister}. */
     public CompletionStage<DeregisterResult> deregister(LeaseRef lease, long deadlineNanos) {
         return write(lease.instanceId(), 0, deadlineNanos, (held, now) -> held.deregister(lease, now));
     }
 
-    /** As {@link RegistrationStore#setStatus}; completes when the word would survive the node. */
+    /** Queues {@link RegistrationStore#setStatus}. Completes once the override is persisted. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         return setStatus(id, status, reason, deadlineNanos, now -> null).thenAccept(held -> {});
     }
@@ -145,25 +148,25 @@ public final class LocalStore implements AutoCloseable {
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos, Function<Now, T> after) {
         Function<Now, CompletionStage<T>> write = now -> {
             store.setStatus(id, status, reason, now);
-            log.info("operator sets instance {} {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
+            log.info("status of instance {} overridden to {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
             T result = after.apply(now);
             return keep(now).thenApply(kept -> result);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
     }
 
-    /** As {@link #setStatus}; answers what is held of the instance then. */
+    /** Like {@link #setStatus}, and returns the instance's resulting state. */
     public CompletionStage<Optional<InstanceSnapshot>> setStatusOf(
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         return setStatus(id, status, reason, deadlineNanos, now -> store.held(id, now));
     }
 
-    /** Has the store do something in its turn. */
+    /** Queues work that needs exclusive access to the store. */
     public <T> CompletionStage<T> write(long deadlineNanos, BiFunction<RegistrationStore, Now, T> work) {
         return writes.submit(deadlineNanos, now -> work.apply(store, now));
     }
 
-    /** The same for a change of one instance that names so many entries. */
+    /** Queues a write of one instance that names this many entries. A short one may run on the calling thread. */
     public <T> CompletionStage<T> write(
             InstanceId id, int entries, long deadlineNanos, BiFunction<RegistrationStore, Now, T> work) {
         return writes.submit(deadlineNanos, () -> isBrief(id, entries), now -> work.apply(store, now));
@@ -173,15 +176,15 @@ public final class LocalStore implements AutoCloseable {
         return entries <= BRIEF_MAX && store.entryCount(id) <= BRIEF_MAX;
     }
 
-    /** How what another node says counts. */
+    /** The authority of a copy received from another node. */
     public enum Source {
-        /** From one that knows what has become of the instance. */
+        /** The sender knows the instance's latest state. */
         HOME,
-        /** From one that may not have been told of its end. */
+        /** The sender may have missed the instance's deletion, so the copy is unconfirmed. */
         HEARSAY
     }
 
-    /** Takes in what other nodes say, each change by itself. */
+    /** Applies changes received from other nodes, each independently. */
     public CompletionStage<List<ApplyOutcome>> take(List<Change> changes, long deadlineNanos) {
         return take(changes, change -> Source.HOME, deadlineNanos);
     }
@@ -207,17 +210,17 @@ public final class LocalStore implements AutoCloseable {
         });
     }
 
-    /** Who is told that copies could not be taken in, on the writing thread. */
+    /** Sets the listener that runs, on the writer thread, when the store is too full for a copy. */
     public void onRefusal(Runnable listener) {
         refusalListener = listener;
     }
 
-    /** A step of a walk over all that is held. */
+    /** One step of a scan of the whole store. */
     public interface BucketVisitor {
         void visit(RegistrationStore store, int bucket, Now now);
     }
 
-    /** Visits all buckets, some at a time, so that other writes come in between. */
+    /** Scans all buckets, a few per turn, so that other writes can run in between. */
     public CompletionStage<Void> walk(long deadlineNanos, BucketVisitor visitor) {
         return walk(0, deadlineNanos, visitor);
     }
@@ -238,7 +241,7 @@ public final class LocalStore implements AutoCloseable {
                 to -> to == Buckets.COUNT ? CompletableFuture.completedFuture(null) : walk(to, deadlineNanos, visitor));
     }
 
-    /** Who is told of leases that end, on the writing thread. */
+    /** Sets the listener for expiring and expired leases. It runs on the writer thread. */
     public void onExpiry(Consumer<Expiry> listener) {
         expiryListener = listener;
     }
@@ -258,7 +261,7 @@ public final class LocalStore implements AutoCloseable {
         expired.add(expiry.ended().size());
         expiredUnreported += expiry.ended().size();
         if (expiredUnreported > 0 && now.nanos() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
-            log.info("{} leases ended without a heartbeat", expiredUnreported);
+            log.info("{} leases expired", expiredUnreported);
             expiredUnreported = 0;
             reportedNanos = now.nanos();
         }
@@ -270,42 +273,42 @@ public final class LocalStore implements AutoCloseable {
 
     // ------------------------------------------------------------ reads
 
-    /** As {@link RegistrationStore#forEachPeer}. */
+    /** Passes the instances under an entry to the consumer, without locking. */
     public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
         return store.forEachPeer(entry, peers);
     }
 
-    /** As {@link RegistrationStore#hasEntry}. */
+    /** Returns true if any instance is posted under the entry. */
     public boolean hasEntry(String entry) {
         return store.hasEntry(entry);
     }
 
-    /** As {@link RegistrationStore#visitEntries}. */
+    /** Visits the entries with a prefix in order, starting after a given one, while the visitor returns true. */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
         store.visitEntries(prefix, after, visitor);
     }
 
-    /** How long a lease is where none is asked for. */
+    /** Returns the lease duration used when a registration names none. */
     public Duration leaseDefault() {
         return store.leaseDefault();
     }
 
-    /** Whether leases are held past their end, because too many ended at once. */
+    /** Returns true while self-preservation pauses lease expiry. */
     public boolean isHolding() {
         return store.isHolding();
     }
 
-    /** Leases that are kept here, as of a tick ago. */
+    /** Returns the number of leases on this node, as of the last tick. */
     public int leaseCount() {
         return leases;
     }
 
-    /** Leases that ended here without a heartbeat, in all. */
+    /** Returns the total of leases that expired on this node. */
     public long expiredCount() {
         return expired.sum();
     }
 
-    /** Writes that wait for their turn. */
+    /** Returns the length of the write queue. */
     public int writesWaiting() {
         return writes.waiting();
     }
@@ -318,7 +321,7 @@ public final class LocalStore implements AutoCloseable {
         return store.instanceCount();
     }
 
-    /** Carries out the writes that are queued, keeps what has to survive, and stops. */
+    /** Executes the queued writes, persists the status overrides, and stops. */
     @Override
     public void close() {
         writes.close();

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
-/** Another node, over a connection that has to be closed. */
+/** Another node's replica, reached over a connection that must be closed. */
 public interface RemoteReplica extends Replica, AutoCloseable {
 
-    /** Does not block. */
+    /** Closes the connection without blocking. */
     @Override
     void close();
 }

@@ -26,51 +26,54 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A node of the cluster, this one or another, as the place where data is.
+ * A node, local or remote, in its role of storing registrations.
  *
- * <p>It answers from what it holds and asks nobody. Stages fail with a
- * {@link io.tagbahn.model.RegistryException}, by the deadline at the latest: {@link io.tagbahn.model.Unreachable} where
- * the call was certainly not sent, {@link io.tagbahn.model.OutcomeUnknown} where it may have been. They complete on any
- * thread, which what follows must not block.
+ * <p>A replica answers from its own store and never calls other nodes. Stages complete by the deadline at the latest,
+ * and fail with a {@link io.tagbahn.model.RegistryException}: {@link io.tagbahn.model.Unreachable} if the call was
+ * certainly not sent, {@link io.tagbahn.model.OutcomeUnknown} if it may have been. They complete on any thread, so
+ * continuations must not block.
  */
 public interface Replica {
 
     String id();
 
-    /** Whether it has failed to answer lately, so that calls to it are better not waited for. */
+    /**
+     * Returns true if the node has stopped responding, so that callers should not wait for it. See
+     * {@link StallDetector}.
+     */
     boolean isStalled();
 
     CompletionStage<ReplicaStatus> hello(long deadlineNanos);
 
-    /** Decides as a home of the instance, and changes what is held here; the others have to be told by the caller. */
+    /** Applies a write as primary, the first phase of a write. The caller must replicate the result. */
     CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos);
 
-    /** Takes in changes, each by itself. */
+    /** Merges replicated changes, each independently. */
     CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos);
 
     CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos);
 
-    /** What is left of leases that are about to be ended elsewhere. */
+    /** Returns the remaining time of leases that are about to expire on another home. */
     CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos);
 
     CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos);
 
-    /** Entries in order, behind one of them, at most so many; those alone that the node holds for being their owner. */
+    /** Lists up to {@code limit} of the entries that the node owns, in order, starting after a given entry. */
     CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos);
 
     /**
-     * Records in the order of their buckets and ids, a page at a time: those of which the node is the first home among
-     * these nodes.
+     * Returns a page of the records whose first home, among the given nodes, this node is, ordered by bucket and
+     * instance id.
      */
     CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos);
 
-    /** What a node should hold, as far as it is held here, a page at a time. */
+    /** Returns a page of the data that the requesting node should have, for state transfer. */
     CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos);
 
-    /** What some node should hold of these instances, as far as it is held here. */
+    /** Returns the share that {@code node} should have of these instances. */
     CompletionStage<CopyPage> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);
 
-    /** Where what is held here of instances differs from what should be: of those whose home of this rank asks. */
+    /** Compares bucket hashes for anti-entropy, over the instances whose home of this rank the requester is. */
     CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos);
 
     /**

@@ -2,12 +2,11 @@
 package io.tagbahn.server.cluster.replica;
 
 /**
- * The judgement whether another node has stopped answering.
+ * Detects a stalled node: two timeouts in a row with no response of any kind. Thread-safe.
  *
- * <p>A call that isn't answered in time while others are says nothing but that the call was slow. One during which
- * nothing whatever came raises a doubt; another such call, sent when the doubt was there already, confirms it. So it
- * takes two full time-outs, one after the other, without a sign of life, however many calls end at once. Any sign of life
- * ends it.
+ * <p>One timeout proves nothing, because single calls are slow on a busy machine. A timeout during which nothing at all
+ * arrived raises a suspicion. A second one, of a call sent after that, confirms it. A stall thus takes two full
+ * timeouts in sequence, however many calls time out together. Any response ends it.
  */
 public final class StallDetector {
 
@@ -15,19 +14,19 @@ public final class StallDetector {
     private boolean doubted;
     private boolean confirmed;
 
-    /** How things stood when a call was sent. */
+    /** The detector's state when a call was sent. */
     public record Sent(long signs, boolean doubted) {}
 
     /**
-     * A call is sent.
+     * Records that a call is sent.
      *
-     * @param late answers that came too late so far; they are signs of life as well
+     * @param late count of responses so far that arrived after their deadline; they are signs of life too
      */
     public synchronized Sent sent(long late) {
         return new Sent(signs + late, doubted);
     }
 
-    /** Something came from the other node. */
+    /** Records a response from the node. */
     public synchronized void heard() {
         signs++;
         doubted = false;
@@ -35,9 +34,9 @@ public final class StallDetector {
     }
 
     /**
-     * A call was not answered in all the time it had.
+     * Records that a call timed out.
      *
-     * @return whether a doubt has arisen, so that the node should be asked at once
+     * @return true if this raised a suspicion, so that the node should be pinged at once
      */
     public synchronized boolean unanswered(Sent sent, long late) {
         if (signs + late != sent.signs()) {

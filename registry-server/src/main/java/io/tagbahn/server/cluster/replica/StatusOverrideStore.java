@@ -5,13 +5,13 @@ import io.tagbahn.server.store.OperatorStatus;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Where operators' words are kept so that they survive the node. */
+/** Persists status overrides across restarts. */
 public interface StatusOverrideStore {
 
     /**
-     * Keeps these words in place of all that were kept before.
+     * Replaces all persisted overrides.
      *
-     * @return completes when they, or newer ones, would survive; exceptionally where they could not be kept
+     * @return completes once these or newer ones are durable; fails if they could not be written
      */
     CompletionStage<Void> keep(List<OperatorStatus> words);
 }

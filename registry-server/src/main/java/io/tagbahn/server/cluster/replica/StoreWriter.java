@@ -6,13 +6,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** What changes the store: one write after the other, and ticks between them. */
+/** Serializes all writes to the store, and runs ticks between them. */
 public interface StoreWriter extends AutoCloseable {
 
-    /** What is done between writes. */
+    /** Periodic work between writes, such as lease expiry. */
     @FunctionalInterface
     interface Tick {
-        /** @return whether there is more to do at once */
+        /** @return true if more work is due at once */
         boolean tick(Now now);
     }
 
@@ -21,22 +21,22 @@ public interface StoreWriter extends AutoCloseable {
     /**
      * Queues a write.
      *
-     * @return fails with {@link io.tagbahn.model.Overloaded} where the queue is full or the deadline passes before the
-     *     write's turn, and with {@link io.tagbahn.model.NotReady} once it is closed; nothing is changed then
+     * @return fails with {@link io.tagbahn.model.Overloaded} if the queue is full or the deadline passes in the queue,
+     *     and with {@link io.tagbahn.model.NotReady} after closing; in these cases nothing is changed
      */
     <T> CompletionStage<T> submit(long deadlineNanos, Function<Now, T> work);
 
     /**
-     * The same for a write that may take less time than waking another thread does: it may be carried out before this
-     * returns, where no other is before it.
+     * Submits a write that may be cheaper than waking another thread. If no write is ahead of it, it may run before
+     * this method returns.
      *
-     * @param isBrief whether it is such a one; asked when it has the store to itself
+     * @param isBrief whether the write is that cheap; evaluated with exclusive access to the store
      */
     default <T> CompletionStage<T> submit(long deadlineNanos, BooleanSupplier isBrief, Function<Now, T> work) {
         return submit(deadlineNanos, work);
     }
 
-    /** Writes that wait for their turn. */
+    /** Returns the length of the queue. */
     default int waiting() {
         return 0;
     }

@@ -27,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that changes the store, and the bounded queue in front of it. A brief write that finds the store free is
- * carried out by the thread that brings it, which never waits for the store.
+ * The store's writer thread and its bounded queue. A short write that finds the store idle runs on the submitting
+ * thread, which never waits for the lock.
  *
- * <p>Between writes, and at least every {@link #TICK}, the thread ticks the store.
+ * <p>The writer ticks the store between writes, and at least every {@link #TICK}.
  */
 final class WriteQueue implements StoreWriter {
 
-    /** How late a lease may end. */
+    /** The resolution of lease expiry. */
     static final Duration TICK = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(WriteQueue.class);
@@ -44,12 +44,12 @@ final class WriteQueue implements StoreWriter {
     private final InstantSource clock;
     private final Tick tick;
     private final Thread thread;
-    /** Held by whoever writes. */
+    /** Held while writing. */
     private final ReentrantLock store = new ReentrantLock();
-    /** Writes that were queued and are not over: none may overtake them. */
+    /** Queued writes that have not finished. A short write must not overtake them. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
-    // Written by the thread while it holds the store.
+    // Written by the writer thread, under the lock.
     private long tickedNanos;
     private boolean ticksOn;
 
@@ -69,7 +69,7 @@ final class WriteQueue implements StoreWriter {
         void carryOut(Now now) {
             if (deadlineNanos - now.nanos() <= 0) {
                 answer.completeExceptionally(new Overloaded(
-                        "the call waited past its deadline; nothing was changed",
+                        "the deadline passed in the write queue; nothing was changed",
                         Signal.TRY_ELSEWHERE,
                         Optional.empty()));
                 return;
@@ -79,7 +79,7 @@ final class WriteQueue implements StoreWriter {
             } catch (RegistryException e) {
                 answer.completeExceptionally(e);
             } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-                // Not even these may end the thread: the node would go on to answer from what changes no more.
+                // Even these must not end the thread: the node would keep serving data that never changes.
                 log.error("a write failed", e);
                 answer.completeExceptionally(new RegistryFault("the write failed", e));
             }
@@ -109,7 +109,9 @@ final class WriteQueue implements StoreWriter {
             unfinished.decrementAndGet();
             write.answer()
                     .completeExceptionally(new Overloaded(
-                            "too many writes are waiting at this node", Signal.TRY_ELSEWHERE, Optional.empty()));
+                            "the write queue of this node is full; retry on another node",
+                            Signal.TRY_ELSEWHERE,
+                            Optional.empty()));
         } else if (closed && queue.remove(write)) {
             write.refuse();
         }
@@ -121,7 +123,7 @@ final class WriteQueue implements StoreWriter {
         if (started && unfinished.get() == 0 && !store.isHeldByCurrentThread() && store.tryLock()) {
             try {
                 Now now = now();
-                // A tick that is due comes first: it may end what the write is about.
+                // A due tick runs first, because it may expire the lease that the write concerns.
                 if (!closed && !isTickDue(now) && isBrief.getAsBoolean()) {
                     Write<T> write = new Write<>(work, deadlineNanos, new CompletableFuture<>());
                     write.carryOut(now);
@@ -152,11 +154,11 @@ final class WriteQueue implements StoreWriter {
             try {
                 turn(queue.poll(ticksOn ? 0 : TICK.toNanos(), TimeUnit.NANOSECONDS));
             } catch (InterruptedException e) {
-                // Only close() interrupts: the loop's condition says whether there is more to do.
-                log.debug("woken up to close");
+                // Only close() interrupts. The loop's condition decides whether writes remain.
+                log.debug("interrupted for shutdown");
             }
         }
-        turn(null); // waits for a brief write that has begun before the end
+        turn(null); // waits for a short write that began before closing
     }
 
     private void turn(@Nullable Write<?> write) {
@@ -180,7 +182,7 @@ final class WriteQueue implements StoreWriter {
         return ticksOn || now.nanos() - tickedNanos >= TICK.toNanos();
     }
 
-    /** A tick that fails is reported and must not end the thread. */
+    /** Logs a failed tick, which must not end the thread. */
     private boolean tickSafely(Now now) {
         try {
             return tick.tick(now);
@@ -190,7 +192,9 @@ final class WriteQueue implements StoreWriter {
         }
     }
 
-    /** Carries out what is queued, takes nothing more, and ends the thread; waits for it for a second at most. */
+    /**
+     * Stops accepting writes and lets the thread drain the queue. Waits for at most a second, then fails what is left.
+     */
     @Override
     public void close() {
         closed = true;

@@ -7,13 +7,13 @@ import io.tagbahn.model.MemberState;
 import io.tagbahn.server.ring.RingMember;
 
 /**
- * A node as the others see it.
+ * A node as the other members see it.
  *
  * @param address of its public API
- * @param peerAddress where other nodes reach it
- * @param weight its share of the ring in relation to others; {@link RingMember#WEIGHT_USUAL} is usual
- * @param stage what it says of itself
- * @param state what the others think of it; those that are alive or suspected can be asked
+ * @param peerAddress of its port for other nodes
+ * @param weight its relative share of the ring; the default is {@link RingMember#WEIGHT_USUAL}
+ * @param stage as announced by the node itself
+ * @param state as judged by the failure detector; alive and suspected members receive calls
  */
 public record ClusterMember(
         String id,
@@ -25,7 +25,7 @@ public record ClusterMember(
         MemberState state,
         long incarnation) {
 
-    /** Whether it is worth while to send it something. */
+    /** Returns true unless the member is dead or has left. */
     public boolean isReachable() {
         return state != MemberState.DEAD && state != MemberState.LEFT;
     }

@@ -24,17 +24,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one node sees it at one moment: immutable, replaced as a whole.
+ * An immutable snapshot of the cluster as one node sees it.
  *
- * <p>There are several rings at a time. On the <em>next</em> one are all that will own keys: those that join as well,
- * those that leave no more. On the one that is <em>read</em> are those that hold what they own: those that leave as
- * well; those that join not until all of them are filled, since each is filled with its share of the next ring, not of
- * one without the others. <em>Recent</em> ones were read a moment ago and may still be, by nodes that have not
- * heard of the change. Writes go to the owners on all of them.
+ * <p>Several rings are in use during a change:
+ *
+ * <ul>
+ *   <li>The <em>pending</em> ring has the future owners. It includes joining members and excludes leaving ones.
+ *   <li>The <em>current</em> ring serves reads. It includes leaving members. It includes new members only once all of
+ *       them are bootstrapped, because each received its share of the pending ring, which is smaller than its share of
+ *       a ring with only some of them.
+ *   <li><em>Recent</em> rings were in use a moment ago, and may still be on nodes that have not seen the change.
+ * </ul>
+ *
+ * <p>Writes go to the owners on all of these rings.
  */
 public final class ClusterView {
 
-    /** How many nodes keep the record of a registration. */
+    /** The number of nodes that store an instance's record. */
     public static final int HOMES = 3;
 
     private final String self;
@@ -52,11 +58,11 @@ public final class ClusterView {
     private final boolean isFilling;
     private final Digests digests;
 
-    /** A ring by which all entries can be listed. */
+    /** A ring over which all entries can be listed. */
     public final class Listed {
         private final Placement placement;
         private final long hash;
-        /** What was worked out last; most questions are the same. */
+        /** The last result, cached because most requests are the same. */
         private volatile @Nullable Cover known;
 
         Listed(Placement placement) {
@@ -69,8 +75,10 @@ public final class ClusterView {
         }
 
         /**
-         * Few nodes that hold all entries between them, without those that are of no use, this node among them if it
-         * can be; or as many entries as there are.
+         * Selects a small set of nodes that owns all entries, or as many entries as possible. It includes this node if
+         * it can.
+         *
+         * @param useless nodes to exclude
          */
         public Cover cover(Set<String> useless) {
             Cover last = known;
@@ -85,16 +93,16 @@ public final class ClusterView {
             return made;
         }
 
-        /** Whether these nodes own all entries between them. */
+        /** Returns true if these nodes together own all entries. */
         public boolean isCoveredBy(Set<String> nodes) {
             return placement.coversAll(nodes);
         }
     }
 
     /**
-     * Nodes that are to be asked for all entries.
+     * A set of nodes to ask for all entries.
      *
-     * @param whole whether there is no entry that only others hold
+     * @param whole whether they own every entry
      */
     public record Cover(Set<String> useless, Set<String> nodes, boolean whole) {}
 
@@ -156,7 +164,7 @@ public final class ClusterView {
                 : new Digests(self, sharesBy(this::futureHomes, this::futureOwners));
     }
 
-    /** What stands for a ring between nodes. */
+    /** Returns the hash that identifies a ring in messages between nodes. */
     public static long hashOf(Ring ring) {
         long sum = 0;
         for (RingMember member : ring.members()) {
@@ -168,18 +176,18 @@ public final class ClusterView {
     }
 
     /**
-     * What these members come to.
+     * Builds the view of a member list.
      *
      * @param replicas owners of each entry
-     * @param recent rings that were read a moment ago
-     * @param past rings that were read before, newest first
+     * @param recent previous rings that still receive writes
+     * @param past previous current rings, newest first, for listings
      */
     public static ClusterView of(
             String self, List<ClusterMember> members, int replicas, List<Ring> recent, List<Ring> past) {
         return new ClusterView(self, members, replicas, recent, past, null);
     }
 
-    /** What these members come to, made from this view: the less has changed, the less it costs. */
+    /** Builds the view of a new member list, reusing the unchanged parts of this one. */
     public ClusterView changed(List<ClusterMember> members, List<Ring> recent, List<Ring> past) {
         return new ClusterView(self, members, replicas(), recent, past, this);
     }
@@ -188,7 +196,7 @@ public final class ClusterView {
         return self;
     }
 
-    /** All nodes that this one knows of, itself among them. */
+    /** Returns all known members, including this node. */
     public List<Member> members() {
         return all.stream()
                 .map(member -> new Member(
@@ -201,27 +209,27 @@ public final class ClusterView {
                 .toList();
     }
 
-    /** Whether this node has heard of a node, be it gone. */
+    /** Returns true if the node is a known member, even a dead or departed one. */
     public boolean knows(String node) {
         return all.stream().anyMatch(member -> member.id().equals(node));
     }
 
-    /** Members to which something can be sent, by id. */
+    /** Returns the reachable members by id, including this node. */
     public Map<String, ClusterMember> reachable() {
         return reachable;
     }
 
-    /** Whether nobody else is there. */
+    /** Returns true if no other node is reachable and no previous ring is in use. */
     public boolean isAlone() {
         return reachable.size() == 1 && writeOwners.size() == 1;
     }
 
-    /** A hash of the ring that all nodes will agree on. */
+    /** Returns the hash of the pending ring, on which all nodes will converge. */
     public long hash() {
         return hash;
     }
 
-    /** A hash of who owns what, for reads and for writes. */
+    /** Returns a hash of both the pending and the current ring. */
     public long layout() {
         long sum = hash;
         for (RingMember member : read.ring().members()) {
@@ -244,28 +252,28 @@ public final class ClusterView {
         return next.ring();
     }
 
-    /** What this node is to be filled with: its share of either. */
+    /** Returns the placements that state transfer must cover: the pending and the current one. */
     public List<Placement> toFill() {
         return read == next ? List.of(next) : List.of(next, read);
     }
 
-    /** Whether some member isn't filled yet. */
+    /** Returns true if any reachable member is still bootstrapping. */
     public boolean isFilling() {
         return isFilling;
     }
 
-    /** Whether a member has not been filled yet with what it should hold. */
+    /** Returns true if the member is still bootstrapping. */
     public boolean isJoining(String node) {
         ClusterMember member = reachable.get(node);
         return member != null && member.stage() == NodeStage.JOINING;
     }
 
-    /** Who should hold what once all is as it should be. */
+    /** Returns which copies each node should have on the pending ring. */
     public ExpectedCopies shares() {
         return digests.shares();
     }
 
-    /** Who should hold what for reads and writes to find it now. */
+    /** Returns which copies each node needs now, on the current and the pending ring. */
     public ExpectedCopies presentShares() {
         return sharesBy(this::presentHomes, this::presentOwners);
     }
@@ -285,12 +293,15 @@ public final class ClusterView {
         });
     }
 
-    /** What the writer of the store has worked out by {@link #shares}; views of the same next ring have them in common. */
+    /**
+     * Returns the cached anti-entropy digests for the pending ring. Only the store's writer uses them, and views with
+     * the same pending ring share them.
+     */
     public Digests digests() {
         return digests;
     }
 
-    /** The homes on the ring that is read and on the next one. */
+    /** Returns the homes on the current and the pending ring. */
     Set<String> presentHomes(InstanceId id) {
         Set<String> nodes = new LinkedHashSet<>(nextHomes.owners(id.value()));
         if (read != next) {
@@ -299,7 +310,7 @@ public final class ClusterView {
         return nodes;
     }
 
-    /** The owners on the ring that is read and on the next one. */
+    /** Returns the owners on the current and the pending ring. */
     Set<String> presentOwners(String entry) {
         Set<String> nodes = new LinkedHashSet<>(next.owners(entry));
         if (read != next) {
@@ -312,39 +323,39 @@ public final class ClusterView {
         return writeOwners.size() == 1;
     }
 
-    /** The nodes that are asked for an entry, first owner first. */
+    /** Returns the owners to read an entry from, in ring order. */
     public List<String> owners(String entry) {
         return read.owners(entry);
     }
 
-    /** Whether this node is among the {@linkplain #owners owners} of an entry. */
+    /** Returns true if this node is among the {@linkplain #owners owners} of an entry. */
     public boolean isOwnedHere(String entry) {
         return read.owns(self, entry);
     }
 
-    /** The nodes that hold an entry once all is as it should be. */
+    /** Returns the owners on the pending ring. */
     public List<String> futureOwners(String entry) {
         return next.owners(entry);
     }
 
-    /** The nodes that hold a record once all is as it should be, first home first. */
+    /** Returns the homes on the pending ring, first home first. */
     public List<String> futureHomes(InstanceId id) {
         return nextHomes.owners(id.value());
     }
 
-    /** Whether this node is the first home of an instance, on the ring that is read. */
+    /** Returns true if this node is the instance's first home on the current ring. */
     public boolean isFirstHome(InstanceId id) {
         List<String> homes = readHomes.owners(id.value());
         return !homes.isEmpty() && homes.get(0).equals(self);
     }
 
-    /** The nodes that are told of a change under an entry, in any order. */
+    /** Returns the nodes that receive writes for an entry, in any order. */
     public Collection<String> writeOwners(String entry) {
 
         return union(writeOwners, entry);
     }
 
-    /** The entries by the nodes that are told of changes under them, in the order in which they are given. */
+    /** Groups entries by the nodes that receive their writes, preserving their order. */
     public Map<String, List<String>> byWriteOwner(List<String> entries) {
         Map<String, List<String>> owned = new LinkedHashMap<>();
         if (!entries.isEmpty() && isStable() && next.isAllOwnAll()) {
@@ -359,21 +370,21 @@ public final class ClusterView {
         return owned;
     }
 
-    /** Whether this node is told of changes under every entry. */
+    /** Returns true if this node receives the writes for every entry. */
     public boolean ownsAllForWrites() {
         return writeOwners.stream()
                 .anyMatch(
                         placement -> placement.isAllOwnAll() && placement.ring().contains(self));
     }
 
-    /** The nodes that are told of a change of a record; the first home comes first. */
+    /** Returns the nodes that receive writes for a record, first home first. */
     public Collection<String> homes(InstanceId id) {
         return union(writeHomes, id.value());
     }
 
     private Collection<String> union(List<Placement> placements, String key) {
         if (placements.size() == 1) {
-            return placements.get(0).owners(key); // all on the next ring can be reached
+            return placements.get(0).owners(key); // every member of the pending ring is reachable
         }
         Set<String> nodes = new LinkedHashSet<>();
         for (Placement placement : placements) {
@@ -386,12 +397,12 @@ public final class ClusterView {
         return nodes;
     }
 
-    /** How many copies of a record there should be. */
+    /** Returns how many copies a record should have. */
     public int homesWanted() {
         return Math.min(HOMES, next.ring().size());
     }
 
-    /** Whether this node is told of changes under an entry. */
+    /** Returns true if this node receives the writes for an entry. */
     public boolean ownsForWrites(String entry) {
         for (Placement placement : writeOwners) {
             if (placement.owns(self, entry)) {
@@ -401,17 +412,20 @@ public final class ClusterView {
         return false;
     }
 
-    /** The rings whose owners are told of changes. */
+    /** Returns the rings whose owners receive writes. */
     public Set<Ring> writeRings() {
         return writeRings;
     }
 
-    /** The rings by which all entries can be listed: the one that is read, then those that were, newest first. */
+    /** Returns the rings usable for listings: the current one, then previous ones, newest first. */
     public List<Listed> listed() {
         return listed;
     }
 
-    /** How near a node stands; lower is nearer. */
+    /**
+     * Returns the distance to a node: 0 for this node, 1 for the same host, 2 for the same zone, 3 for the same region,
+     * otherwise 4.
+     */
     public int distance(String node) {
         if (node.equals(self)) {
             return 0;

@@ -4,40 +4,40 @@ package io.tagbahn.server.cluster.view;
 import java.util.List;
 
 /**
- * Who is in the cluster, as this node knows it.
+ * The member list, as this node knows it.
  *
- * <p>It begins once the node has found its cluster, or knows that it is the first: a node that sees only itself answers
- * for all keys.
+ * <p>It exists only once the node has found its cluster or knows that it is the first, because a node that sees only
+ * itself serves all keys.
  */
 public interface Membership extends AutoCloseable {
 
-    /** All members, this node among them; a snapshot. */
+    /** Returns a snapshot of all members, including this node. */
     List<ClusterMember> members();
 
-    /** Has something run after each change, on any thread; it must not block. */
+    /** Adds a listener that runs after each change, on any thread. It must not block. */
     void onChange(Runnable listener);
 
     /**
-     * Has something run, on any thread, when others are found to have held this node dead for a while: they may not have
-     * told it of changes. It must not block.
+     * Adds a listener that runs when this node learns that others had declared it dead, so that it may have missed
+     * writes. It runs on any thread and must not block.
      */
     default void onTakenForDead(Runnable listener) {
-        // Nobody takes a node for dead by a list that is kept by hand.
+        // A static member list declares nobody dead.
     }
 
-    /** Tells the others how far this node takes part; {@link #members()} says so from then on. */
+    /** Announces this node's stage to the others. {@link #members()} reflects it from then on. */
     void announce(NodeStage stage);
 
-    /** A call to a member could not be made, or its connection was lost: it may be gone. */
+    /** Reports a failed or lost connection to a member, so that the failure detector can probe it at once. */
     default void lost(String id) {
-        // A list that is kept by hand learns nothing from it.
+        // A static member list has no failure detector.
     }
 
-    /** Tells the others that this node has left. */
+    /** Announces that this node has left. */
     @Override
     void close();
 
-    /** A node by itself. */
+    /** Returns the membership of a standalone node. */
     static Membership alone(ClusterMember self) {
         return new Membership() {
             @Override
@@ -47,17 +47,17 @@ public interface Membership extends AutoCloseable {
 
             @Override
             public void onChange(Runnable listener) {
-                // Nothing ever does.
+                // The list never changes.
             }
 
             @Override
             public void announce(NodeStage stage) {
-                // Nobody is there to hear it.
+                // There are no other members.
             }
 
             @Override
             public void close() {
-                // Nobody is there to hear it.
+                // There are no other members.
             }
         };
     }

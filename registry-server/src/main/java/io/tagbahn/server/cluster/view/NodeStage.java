@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.view;
 
-/** How far a node takes part in its cluster; it says so of itself. */
+/** The lifecycle stage that a node announces for itself. Gossip carries the constants by name. */
 public enum NodeStage {
-    /** It takes writes, and is not read from: it is being filled. */
+    /** Bootstrapping: receives writes and serves no reads. */
     JOINING,
-    /** It has been filled. It is read from once all others that joined with it have been filled as well. */
+    /** Bootstrapped: serves reads once all nodes that joined with it are bootstrapped too. */
     FILLED,
     READY,
-    /** It is read from, and takes no writes: others take over what it owns. */
+    /** Decommissioning: still serves reads while the other nodes copy what it owns. */
     LEAVING
 }

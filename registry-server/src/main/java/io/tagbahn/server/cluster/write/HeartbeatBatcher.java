@@ -16,46 +16,51 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Heartbeats of many callers, gathered so that their homes get one message for all of them.
+ * Batches the heartbeats of many callers, so that each home gets one message for all of them. Thread-safe.
  *
- * <p>Renewing a lease costs a small part of what a message does, and a lease of seconds can wait for milliseconds.
- * Gathering begins where heartbeats come densely. It ends for a while where none comes in the second half of a wait:
- * then they have become few, or their callers wait for the answers before they send more.
+ * <p>Renewing a lease costs far less than a message, and a lease of seconds can wait for milliseconds. Batching starts
+ * at about 500 calls a second. It pauses if nothing arrives in the second half of a wait: then heartbeats have become
+ * rare, or callers wait for a response before they send more.
+ *
+ * <p>A hung home delays each batch by one timeout until it counts as stalled.
  */
 final class HeartbeatBatcher {
 
-    /** How long a heartbeat waits for others at most. */
+    /** The longest time a heartbeat waits for its batch. */
     static final Duration WAIT = Duration.ofMillis(50);
-    /** Heartbeats within one {@link #WAIT} that count as dense. */
+    /** Heartbeats within one {@link #WAIT} above which batching starts. */
     static final int DENSE = 24;
-    /** Of leases that go together: they fit into the shortest message that can be set. */
+    /** Maximum bytes of leases in a batch. This fits into the smallest configurable frame. */
     static final int BYTES_MAX = 56_000;
-    /** Calls that go together: each takes a place among the writes that may wait at a node. */
+    /** Maximum calls in a batch. Each takes a slot in a node's write queue. */
     static final int CALLS_MAX = 200;
-    /** Of a call that waits: a longer one is worth messages of its own. */
+    /** Maximum leases of a call that is batched. A larger call is worth its own messages. */
     static final int LEASES_MAX = 50;
-    /** How long nothing is gathered after a wait in vain. */
+    /** How long batching pauses after a wait that gained nothing. */
     static final Duration REST = Duration.ofSeconds(2);
 
     private static final long WAIT_NANOS = WAIT.toNanos();
-    /** A call that has less time left doesn't wait, nor does it cut the time of others short. */
+    /** A call with less time left is not batched, so that it neither waits nor shortens the deadline of others. */
     private static final long LEFT_NANOS_MIN = 10 * WAIT_NANOS;
 
-    /** What a lease takes in a message besides its id, and more: a thousand leases at most make a brief write. */
+    /**
+     * An upper bound on a lease's encoded size without its id. It also keeps a batch to 1,000 leases, which is a short
+     * write.
+     */
     private static final int LEASE_BYTES = 56;
 
     private final Homes homes;
     private final Scheduler timer;
     private final LongSupplier ticker;
 
-    // Guarded by this; whether a batch is open, anybody may see.
+    // Written under this object's lock; may be read without it.
     private volatile @Nullable Batch open;
     private boolean gathering;
     private boolean closed;
     private long countedFromNanos;
     private int counted;
 
-    /** How homes are asked. */
+    /** Sends renewals to the homes. */
     @FunctionalInterface
     interface Homes {
         CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos);
@@ -79,10 +84,10 @@ final class HeartbeatBatcher {
         this.countedFromNanos = ticker.getAsLong();
     }
 
-    /** What the homes say of these leases, and perhaps of others. */
+    /** Renews leases. The votes may also cover other leases of the same batch. */
     CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos) {
         long nowNanos = ticker.getAsLong();
-        // A call that is traced has messages of its own, so that its trace shows them.
+        // A traced call is not batched, so that its trace shows its own messages.
         boolean mayWait =
                 leases.size() <= LEASES_MAX && deadlineNanos - nowNanos >= LEFT_NANOS_MIN && Span.current() == null;
         if (!mayWait || !isGathering(nowNanos)) {
@@ -139,7 +144,7 @@ final class HeartbeatBatcher {
     private void waited(Batch batch) {
         synchronized (this) {
             if (open != batch) {
-                return; // it became full just now
+                return; // already sent because it was full
             }
             open = null;
             if (batch.lastNanos - batch.firstNanos < WAIT_NANOS / 2) {
@@ -158,7 +163,7 @@ final class HeartbeatBatcher {
                         error == null ? batch.votes.complete(votes) : batch.votes.completeExceptionally(error));
     }
 
-    /** Sends what waits: the timer is about to end. */
+    /** Sends the open batch, because the scheduler is about to stop. */
     void close() {
         Batch last;
         synchronized (this) {

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the homes say of leases.
+ * Combines the homes' responses to a heartbeat. Thread-safe.
  *
- * <p>One that knows a newer generation is right. Otherwise one that has renewed the lease is: those that don't know it
- * have missed it, and are to be given it; those that are being filled don't count at all. A lease of which nobody said
- * anything is left to the next heartbeat.
+ * <p>A home that knows a newer generation wins. Otherwise one renewal is enough: homes that do not know the lease have
+ * missed it, and get it by read repair. A bootstrapping home cannot make a lease count as unknown. A lease without any
+ * response is left to the next heartbeat.
  */
 final class HeartbeatVotes {
 
@@ -49,7 +49,7 @@ final class HeartbeatVotes {
         }
     }
 
-    /** What it comes to for some of the leases; absent where nobody has said anything of any of them. */
+    /** Returns the result for some of the leases, or empty if no home responded for any of them. */
     synchronized Optional<HeartbeatResult> result(List<LeaseRef> leases) {
         boolean answered = leases.isEmpty();
         List<LeaseRef> unknown = new ArrayList<>();

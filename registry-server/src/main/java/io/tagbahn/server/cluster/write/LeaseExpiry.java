@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * What follows from leases that end at this node.
+ * Coordinates lease expiry with the other nodes.
  *
- * <p>Before one ends, the other homes are asked whether it goes on there: this node may have missed heartbeats. Once it
- * has ended, the owners of the instance's entries are told.
+ * <p>Before a lease expires here, it asks the other homes for their remaining time, because this node may have missed
+ * heartbeats. After it has expired, it sends the removal to the owners of the instance's entries.
  */
 public final class LeaseExpiry {
 

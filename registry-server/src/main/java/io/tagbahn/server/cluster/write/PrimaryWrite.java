@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first phase of a change: one home after the other is asked until one has decided.
+ * The first phase of a write: tries the homes in order until one has applied the write as primary.
  *
- * <p>A deregistration goes on to the next home where the instance isn't known, since another may know it.
+ * <p>A deregistration continues with the next home if the instance is unknown, because another home may know it.
  */
 final class PrimaryWrite {
 
-    /** What a home decided, and which one it was. */
+    /** The primary and its response. */
     record Verdict(Replica by, WriteResponse decided) {}
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
@@ -107,7 +107,8 @@ final class PrimaryWrite {
                 failure = refusal;
             }
         } else {
-            verdict.completeExceptionally(refusal); // a home knows better, or the call is wrong
+            verdict.completeExceptionally(refusal); // a conflict or an invalid request, which another home would not
+            // change
             return;
         }
         ask(index + 1);

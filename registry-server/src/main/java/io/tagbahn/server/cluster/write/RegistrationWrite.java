@@ -22,10 +22,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The carrying out of registrations.
+ * Executes a registration in both phases, and resolves conflicts with newer generations.
  *
- * <p>The generation is fixed before any node is asked: one that answers late, when another has decided in its place,
- * then makes no other generation of it.
+ * <p>The generation is fixed before any node is contacted. A primary that responds late, after another has replaced it,
+ * therefore produces the same write and not a newer one.
+ *
+ * <p>A stale primary may accept a write that other nodes reject. It, and every node already notified, then receives the
+ * winning record, and the write is retried with a higher generation or fails with {@link StaleGeneration}.
  */
 final class RegistrationWrite {
 
@@ -39,21 +42,21 @@ final class RegistrationWrite {
         this.decision = decision;
     }
 
-    /** How a change gets a home that decides it. */
+    /** Runs the first phase of a write. */
     @FunctionalInterface
     interface Deciding {
         CompletionStage<PrimaryWrite.Verdict> decide(ClusterView view, WriteRequest decision, long deadlineNanos);
     }
 
     /**
-     * What is done where nodes know something newer.
+     * The budget for retrying with a higher generation after a conflict.
      *
-     * @param left how many times the generation may still be raised; never where the caller has chosen it
-     * @param most the highest generation that may be chosen for the caller
+     * @param left remaining retries; 0 if the caller chose the generation
+     * @param most the highest generation that the coordinator may choose
      */
     record Raise(int left, long most) {
 
-        /** Of those that compete, one is done each time: enough for as many at once. */
+        /** Each attempt lets one of the competing writes succeed, so this many can compete at once. */
         private static final int RAISES_MAX = 64;
 
         static final Raise NEVER = new Raise(0, 0);
@@ -66,13 +69,13 @@ final class RegistrationWrite {
             return new Raise(left - 1, most);
         }
 
-        /** The same registration, newer; where clocks are far apart the home has to say how new. */
+        /** Returns the command with a higher generation. If clocks are too far apart, the primary chooses it. */
         RegisterCommand above(RegisterCommand command, long newest) {
             return command.withGeneration(newest < most ? OptionalLong.of(newest + 1) : OptionalLong.empty());
         }
     }
 
-    /** Carries out a registration whose generation is fixed. */
+    /** Executes a registration whose generation is fixed. */
     CompletionStage<WriteResult> register(ClusterView view, RegisterCommand command, long deadlineNanos, Raise raise) {
         return decision.decide(view, new WriteRequest.Registration(command), deadlineNanos)
                 .handle((verdict, error) -> error == null
@@ -96,7 +99,7 @@ final class RegistrationWrite {
         });
     }
 
-    /** Goes on where the home that was asked knows something newer. */
+    /** Retries with a higher generation if the primary knows a newer one. */
     private CompletionStage<WriteResult> refused(
             ClusterView view, RegisterCommand command, Throwable error, long deadlineNanos, Raise raise) {
         return Futures.cause(error) instanceof StaleGeneration stale && raise.left() > 0
@@ -104,7 +107,7 @@ final class RegistrationWrite {
                 : CompletableFuture.failedFuture(error);
     }
 
-    /** Goes on where some node knows something newer than what was decided. */
+    /** Resolves a conflict in which some node has a newer generation than the primary had. */
     private CompletionStage<WriteResult> giveWay(
             ClusterView view,
             RegisterCommand command,
@@ -119,7 +122,7 @@ final class RegistrationWrite {
                 if (change instanceof Change.RecordCopy record
                         && record.generation() >= told.newest()
                         && contains(record, command)) {
-                    // The home has decided another call upon this one, and that was faster.
+                    // The primary has applied a later write on top of this one, and that write replicated first.
                     return CompletableFuture.completedFuture(new WriteResult(
                             record.generation(),
                             Duration.ofMillis(record.leaseMillis()),
@@ -132,13 +135,14 @@ final class RegistrationWrite {
                     .thenCompose(done -> raise.left() > 0
                             ? register(view, raise.above(command, told.newest()), deadlineNanos, raise.next())
                             : CompletableFuture.failedFuture(new StaleGeneration(
-                                    "instance " + id + " is known up to generation " + told.newest() + "; this is "
+                                    "instance " + id + " is known up to generation " + told.newest()
+                                            + ", got generation "
                                             + verdict.decided().generation(),
                                     told.newest())));
         });
     }
 
-    /** What a node knows of an instance, for another one; nothing where it doesn't say so. */
+    /** Fetches a node's copy of an instance, as another node should have it. Returns nothing if the call fails. */
     private CompletionStage<List<Change>> known(
             ClusterView view, String node, String asker, InstanceId id, long deadlineNanos) {
         return peers.get(node, view)
@@ -156,7 +160,7 @@ final class RegistrationWrite {
         };
     }
 
-    /** Has those that took a registration take over what another node knows better. */
+    /** Rolls back a rejected registration by sending the winning state to the nodes that accepted it. */
     private CompletionStage<Void> takeBack(
             ClusterView view, WriteResponse refused, List<Change> better, long deadlineNanos) {
         Change.RecordCopy taken = refused.record().orElseThrow();

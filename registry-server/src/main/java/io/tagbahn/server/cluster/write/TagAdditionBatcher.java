@@ -19,32 +19,33 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * Parts of a list of tags that are sent side by side: those that come while one is carried out become one addition.
+ * Coalesces concurrent tag additions for one instance: the parts that arrive while one is in progress become one write.
+ * Thread-safe.
  *
- * <p>Other nodes are told the whole record after each addition, so p parts one by one would cost p times the record.
+ * <p>Every write replicates the full record, so p separate parts would send it p times.
  */
 final class TagAdditionBatcher {
 
-    /** Parts that wait behind one addition; more are carried out by themselves. */
+    /** Maximum parts that wait for one write. Further parts are written separately. */
     static final int WAITING_MAX = 256;
 
     /** A part with more tags is worth its own messages. */
     private static final int TAGS_MAX = 1_000;
-    /** A part that has less time left doesn't wait, nor does it cut the time of others short. */
+    /** A part with less time left is not batched, so that it neither waits nor shortens the deadline of others. */
     private static final long LEFT_NANOS_MIN = Duration.ofMillis(500).toNanos();
 
     private final Registrar registrar;
     private final LongSupplier ticker;
-    /** Has a key for each addition under way. Guarded by this. */
+    /** Has a key for each addition in progress. Guarded by this. */
     private final Map<Whole, List<Part>> waiting = new HashMap<>();
 
-    /** How an addition is carried out. */
+    /** Executes one addition. */
     @FunctionalInterface
     interface Registrar {
         CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos);
     }
 
-    /** What parts have in common. */
+    /** The fields that parts must share to be merged. */
     private record Whole(Instance instance, OptionalLong generation, Optional<Duration> lease) {}
 
     private record Part(RegisterCommand command, long deadlineNanos, CompletableFuture<WriteResult> answer) {}
@@ -54,7 +55,7 @@ final class TagAdditionBatcher {
         this.registrar = registrar;
     }
 
-    /** Adds tags under a generation that the caller has chosen. */
+    /** Adds tags under a generation that the caller chose. */
     CompletionStage<WriteResult> add(RegisterCommand command, long deadlineNanos) {
         if (command.tags().size() > TAGS_MAX || deadlineNanos - ticker.getAsLong() < LEFT_NANOS_MIN) {
             return registrar.register(command, deadlineNanos);
@@ -98,7 +99,8 @@ final class TagAdditionBatcher {
                         } else if (parts.size() == 1 || !(Futures.cause(error) instanceof InvalidArgument)) {
                             part.answer().completeExceptionally(error);
                         } else {
-                            carryOut(List.of(part)); // the limit that was passed may be another part's
+                            carryOut(List.of(part)); // retry alone: another part may have caused the merged write to
+                            // exceed a limit
                         }
                     }
                 });

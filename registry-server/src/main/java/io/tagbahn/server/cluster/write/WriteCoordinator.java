@@ -44,13 +44,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * The carrying out of changes across the cluster, by the node that took the call.
+ * Coordinates the writes that this node receives from clients. Thread-safe.
  *
- * <p>Two phases: one home decides, this node where it is one; then every other home and every owner of an entry that the
- * instance has or had is told, in one message each. An answer is given when all that can be reached have it. What
- * could not be told is sent again later, and found by comparison at the latest.
+ * <p>A write has two phases. One home applies it as primary, preferably this node. The result then goes to every other
+ * home and to the owners of each entry that the instance has or had, one message per node. The call completes when
+ * every responsive node has acknowledged or timed out. Missed writes arrive by hinted handoff, or by anti-entropy at
+ * the latest.
  *
- * <p>A node that joins doesn't know yet whom to tell: it takes no calls before it knows that all others see it.
+ * <p>A joining node does not yet know whom to replicate to, so it accepts no writes until all other nodes see it.
  */
 public final class WriteCoordinator {
 
@@ -58,7 +59,7 @@ public final class WriteCoordinator {
 
     private static final Duration UNTIL_SEEN = Duration.ofMillis(250);
 
-    /** How far ahead of this node's clock a generation is chosen; homes refuse what is further ahead. */
+    /** How far ahead of this node's clock a generation may be chosen. Homes reject one that is much further ahead. */
     private static final Duration GENERATION_RAISED_MAX = RegistrationStore.GENERATION_AHEAD_MAX.minusMinutes(1);
 
     private final LocalStore local;
@@ -99,7 +100,10 @@ public final class WriteCoordinator {
         this.clock = clock;
     }
 
-    /** Registers an instance, or changes its tags. */
+    /**
+     * Registers an instance or changes its tags. The generation is the caller's, or else this node's clock, raised
+     * above any that a home knows.
+     */
     public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
         ClusterView view = state.view();
         if (view.isAlone()) {
@@ -122,7 +126,7 @@ public final class WriteCoordinator {
                 RegistrationWrite.Raise.upTo(nowMillis + GENERATION_RAISED_MAX.toMillis()));
     }
 
-    /** Takes an instance out; done also where there is none. */
+    /** Deregisters an instance. Also succeeds if it is not registered. */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
         ClusterView view = state.view();
         if (view.isAlone()) {
@@ -132,7 +136,7 @@ public final class WriteCoordinator {
             return CompletableFuture.failedFuture(joining());
         }
         return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
-            // Whatever is there: the home that was asked had missed the present one.
+            // The caller wants any generation removed, and the primary had missed the latest. Retry with that one.
             boolean present = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
             return present
                     ? deregister(
@@ -177,7 +181,7 @@ public final class WriteCoordinator {
         return removals;
     }
 
-    /** Fails where the removal must be asked for again. */
+    /** Fails if a node has a newer generation, or if no quorum of homes acknowledged the removal. */
     private static CompletionStage<Void> counted(
             ClusterView view, Change.Removal removal, Map<String, ApplyResponse> answers) {
         Collection<String> homes = view.homes(removal.id());
@@ -187,21 +191,21 @@ public final class WriteCoordinator {
             if (outcome.kind() == ApplyOutcome.Kind.STALE) {
                 return CompletableFuture.failedFuture(new StaleGeneration(
                         "instance " + removal.id() + " is registered with generation " + outcome.generation()
-                                + "; this is " + removal.generation(),
+                                + ", got generation " + removal.generation(),
                         outcome.generation()));
             }
             told += homes.contains(answer.getKey()) ? 1 : 0;
         }
-        // Homes that come back without having heard of it would bring the instance back.
+        // Without a quorum, homes that missed the removal could bring the instance back.
         return told > view.homesWanted() / 2
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new NotReady(
                         "only " + told + " of " + view.homesWanted()
-                                + " homes have heard of the deregistration: call again",
+                                + " homes acknowledged the deregistration; retry it",
                         Optional.of(AGAIN)));
     }
 
-    /** Keeps an operator's word on an instance. */
+    /** Sets a status override for an instance. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         ClusterView view = state.view();
         if (view.isAlone()) {
@@ -217,7 +221,8 @@ public final class WriteCoordinator {
     }
 
     private static NotReady joining() {
-        return new NotReady("this node is joining its cluster: ask another one, or again", Optional.of(UNTIL_SEEN));
+        return new NotReady(
+                "this node is still joining its cluster; retry later or on another node", Optional.of(UNTIL_SEEN));
     }
 
     // ------------------------------------------------------------ first phase
@@ -227,8 +232,8 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Those that hold what they should first, then those that answer; this node before others. Additions and removals of
-     * tags build on what is there: one home, the first, has to see them all.
+     * Orders the candidates for primary: bootstrapped homes first, then responsive ones, then this node. Tag additions
+     * and removals ignore the last rule, because they build on the stored tags and so must all go to the same home.
      */
     private List<Replica> homes(ClusterView view, WriteRequest decision) {
         List<Replica> homes = new ArrayList<>();
@@ -245,7 +250,7 @@ public final class WriteCoordinator {
 
     // ------------------------------------------------------------ heartbeats
 
-    /** Renews leases at their homes. */
+    /** Renews leases on their homes. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
         ClusterView view = state.view();
         if (view.isAlone()) {
@@ -259,7 +264,7 @@ public final class WriteCoordinator {
                         .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
     }
 
-    /** Lets nothing wait for the timer any more. */
+    /** Flushes the heartbeats that wait for their batch. */
     public void close() {
         renewals.close();
     }
@@ -285,7 +290,7 @@ public final class WriteCoordinator {
         });
     }
 
-    /** Copies records from homes that have them to homes that don't; nobody waits for it. */
+    /** Read repair: copies records from homes that have them to homes that lack them, in the background. */
     private void repair(ClusterView view, List<HeartbeatVotes.Repair> repairs) {
         long untilNanos = ticker.getAsLong() + peerTimeout.toNanos();
         for (HeartbeatVotes.Repair repair : repairs) {

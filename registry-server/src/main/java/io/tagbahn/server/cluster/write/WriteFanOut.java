@@ -26,14 +26,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The telling of other nodes what has become of an instance, one message to each, all at the same time.
+ * Sends a write to the other homes and tag owners in parallel, one message per node.
  *
- * <p>What could not be told is kept as a hint. Nodes that became owners while others were being told are told as well,
- * before anybody hears that it is done.
+ * <p>A write that a node does not acknowledge is queued as a hint. Nodes that become owners meanwhile also receive the
+ * write before it completes.
  */
 final class WriteFanOut {
 
-    /** How many changes of the view are followed; after more of them comparison finds what lacks. */
+    /** Maximum view changes that one write follows. After that, anti-entropy repairs what is missing. */
     private static final int VIEWS_MAX = 4;
 
     private final Supplier<ClusterView> present;
@@ -51,15 +51,15 @@ final class WriteFanOut {
     }
 
     /**
-     * What became of telling the others.
+     * The combined acknowledgements.
      *
-     * @param homes that have the record
-     * @param better a node that knows something newer
-     * @param newest generation that any of them knows
+     * @param homes number of homes that have the record
+     * @param better a node that has a newer version, if any
+     * @param newest the highest generation on any node
      */
     record Told(int homes, Optional<String> better, long newest) {}
 
-    /** What each node is to be told of a record. */
+    /** Returns the change for each node: the record for homes, and their postings for owners. */
     static Map<String, Change> shares(ClusterView view, Change.RecordCopy record, List<String> removed) {
         Map<String, Change> shares = new LinkedHashMap<>();
         for (String home : view.homes(record.id())) {
@@ -87,11 +87,11 @@ final class WriteFanOut {
         known.putIfAbsent(by, record);
         return send(view, changes, deadlineNanos).thenCompose(answers -> {
             Set<String> others = new LinkedHashSet<>();
-            // The home that decided may not have known all that was there.
+            // The primary may not have known the old record, so collect the removed entries from all homes.
             Set<String> removed = new LinkedHashSet<>(verdict.decided().removed());
             answers.forEach((node, answer) -> {
                 if (homes.contains(node) && !node.equals(by) && answer.node().ring() != view.hash()) {
-                    others.add(node); // it sees another ring, and posted by that
+                    others.add(node); // it posted the record by a different ring
                 }
                 removed.addAll(answer.outcomes().get(0).removed());
             });
@@ -109,9 +109,9 @@ final class WriteFanOut {
     }
 
     /**
-     * Tells those that are to be told by what this node sees now, and were not by what it saw.
+     * Sends the write to the nodes that need it in the latest view and have not received it.
      *
-     * @param more whether there are such by what it saw as well
+     * @param more true if some nodes need it in the original view too
      */
     CompletionStage<Void> follow(
             ClusterView seen,
@@ -150,7 +150,7 @@ final class WriteFanOut {
                 .thenCompose(done -> next(seen, changesBy, all, deadlineNanos, left));
     }
 
-    /** What homes among the nodes have to post besides keeping the record. */
+    /** Returns explicit postings for homes that see another ring, and so cannot derive them from the record. */
     private static Map<String, Change> postings(ClusterView view, Change.RecordCopy record, Set<String> nodes) {
         Map<String, Change> postings = new LinkedHashMap<>();
         for (String node : nodes) {
@@ -195,13 +195,16 @@ final class WriteFanOut {
         return new Told(copies, better, newest);
     }
 
-    /** By when another node has to have answered. */
+    /** Returns the deadline for one call to another node. */
     long untilNanos(long deadlineNanos) {
         long nowNanos = ticker.getAsLong();
         return nowNanos + Math.min(deadlineNanos - nowNanos, peerTimeout.toNanos());
     }
 
-    /** Sends each node its change; answers those that came, once all nodes that don't stall have answered or failed. */
+    /**
+     * Sends each node its change and returns the responses, once all have responded or failed. Stalled nodes get a hint
+     * instead.
+     */
     CompletionStage<Map<String, ApplyResponse>> send(
             ClusterView view, Map<String, Change> changes, long deadlineNanos) {
         Map<String, ApplyResponse> answers = new HashMap<>();

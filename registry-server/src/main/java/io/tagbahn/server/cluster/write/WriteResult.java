@@ -4,10 +4,10 @@ package io.tagbahn.server.cluster.write;
 import java.time.Duration;
 
 /**
- * What a registration came to in the cluster.
+ * The result of a registration.
  *
- * @param lease how long it lives without a heartbeat
+ * @param lease how long it lasts without a heartbeat
  * @param copiesMade homes that have the record
- * @param copiesWanted homes that should
+ * @param copiesWanted homes that should have it
  */
 public record WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted) {}

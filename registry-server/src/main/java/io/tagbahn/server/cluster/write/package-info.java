@@ -1,5 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Write coordination, heartbeats and lease expiry. */
+/**
+ * Write coordination, heartbeats and lease expiry.
+ *
+ * <p>Only the primary applies tag additions and removals; other homes receive full records. Otherwise a home that
+ * missed a message would have different tags under the same generation. Registering a generation again is rejected even
+ * with identical data: a retry learns that the write was applied, and two processes with one generation can be told
+ * apart.
+ *
+ * <p>A lease taken over by a new home keeps its remaining time. Restarting it would keep a dead instance for two leases
+ * after each node crash.
+ *
+ * <p>Known limits:
+ *
+ * <ul>
+ *   <li>The coordinator does not fix the version of a status override, or of a deregistration without a generation. A
+ *       paused home that applies one late can undo a later write.
+ *   <li>A record must fit into three quarters of {@code rpc.frame-bytes}.
+ * </ul>
+ */
 @NullMarked
 package io.tagbahn.server.cluster.write;
 

@@ -37,12 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to other nodes for membership: a connection for each message, so that one that can't be made tells whether a
- * process listens there.
+ * Sends membership messages over TCP, and resolves seeds. Each message opens a new connection, so that a refused one
+ * shows that no process is listening.
  */
 public final class GossipClient implements Streams, SeedLookup {
 
-    /** Of nodes that refuse this one no more are named in the log. */
+    /** Maximum number of rejecting nodes that are named in the log. */
     private static final int REFUSALS_MAX = 256;
 
     private static final Duration SEED_TIMEOUT = Duration.ofSeconds(2);
@@ -60,11 +60,11 @@ public final class GossipClient implements Streams, SeedLookup {
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param cluster its name
-     * @param self where members reach this node
-     * @param tls of connections to other members; absent where they are plain
-     * @param seeking of connections to seeds' public ports, where those are encrypted
-     * @param encryptsFirst whether they probably are
+     * @param cluster the cluster name
+     * @param self the address of this node's member port
+     * @param tls for connections to other members; empty if they are unencrypted
+     * @param seeking for connections to seeds whose public ports use TLS
+     * @param encryptsFirst whether to try TLS first with a seed
      */
     public GossipClient(
             EventLoops loops,
@@ -83,7 +83,7 @@ public final class GossipClient implements Streams, SeedLookup {
         this.random = random;
     }
 
-    /** Has somebody told where a seed or another node says that this node doesn't belong to its cluster, as often as it says so. */
+    /** Sets the listener that runs each time a seed or a member rejects this node. */
     public void onRefusal(Consumer<Unauthorized> listener) {
         refused = listener;
     }
@@ -117,11 +117,14 @@ public final class GossipClient implements Streams, SeedLookup {
                         all -> found(asked.stream().map(CompletableFuture::join).toList()));
     }
 
-    /** Asks at its public port, in the way in which this node's own works, then in the other. */
+    /**
+     * Asks a seed's public port for its member address. Tries this node's own transport (TLS or plain) first, then the
+     * other.
+     */
     private CompletionStage<HostPort> askSeed(HostPort seed) {
         return askSeed(seed, encryptsFirst).exceptionallyCompose(error -> {
             Throwable cause = Futures.cause(error);
-            // What couldn't be connected to at all needs no second try.
+            // If no connection was made at all, the other transport cannot help.
             boolean otherWay = cause instanceof OutcomeUnknown || cause.getCause() instanceof SSLException;
             return otherWay
                     ? askSeed(seed, !encryptsFirst)
@@ -148,7 +151,7 @@ public final class GossipClient implements Streams, SeedLookup {
                 SEED_TIMEOUT);
     }
 
-    /** That this node is a seed itself says nothing while others that may have a cluster are silent. */
+    /** Ignores this node's own address while any other seed is silent, because that seed may already have a cluster. */
     private List<HostPort> found(List<Optional<HostPort>> answers) {
         boolean all = answers.stream().allMatch(Optional::isPresent);
         return answers.stream()
@@ -157,7 +160,7 @@ public final class GossipClient implements Streams, SeedLookup {
                 .toList();
     }
 
-    /** Said once, until it answers again. */
+    /** Logs a seed's failure once, until the seed responds again. */
     private void note(String seed, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(seed);
@@ -168,19 +171,19 @@ public final class GossipClient implements Streams, SeedLookup {
             log.warn("seed {}: {}", seed, String.valueOf(cause.getMessage()));
         }
         if (cause instanceof Unauthorized) {
-            refused.accept(new Unauthorized("seed " + seed + " refuses this node: " + cause.getMessage()));
+            refused.accept(new Unauthorized("seed " + seed + " rejected this node: " + cause.getMessage()));
         }
     }
 
-    /** A member that can't be reached is nothing to speak of here, but one that refuses this node is. */
+    /** Reports a member that rejects this node. An unreachable member is left to the failure detector. */
     private void noteMember(String member, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(member);
         } else if (Futures.cause(error) instanceof Unauthorized why) {
             if (silent.size() < REFUSALS_MAX && silent.add(member)) {
-                log.warn("the node at {} refuses this one: {}", member, why.getMessage());
+                log.warn("the node at {} rejected this node: {}", member, why.getMessage());
             }
-            refused.accept(new Unauthorized("the node at " + member + " refuses this node: " + why.getMessage()));
+            refused.accept(new Unauthorized("the node at " + member + " rejected this node: " + why.getMessage()));
         }
     }
 

@@ -12,23 +12,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The methods by which nodes find each other, and compare who is there. */
+/** Serves the Thrift methods for seed lookup and for membership messages over TCP. */
 public final class GossipEdge {
 
     private GossipEdge() {}
 
-    /** What takes the messages of others. */
+    /** Receives membership messages. */
     @FunctionalInterface
     public interface Receiver {
-        /** @return the answer, empty where there is none */
+        /** @return the response, or an empty array if there is none */
         CompletionStage<byte[]> accept(HostPort sender, byte[] message);
     }
 
     /**
-     * What a node answers at its public port to those that take it for a seed.
+     * Returns the service, on the public port, that tells a joining node this node's member address.
      *
-     * @param encrypted whether members talk to each other encrypted
-     * @param address where members reach it; throws {@link io.tagbahn.model.NotReady} until that is known
+     * @param encrypted whether traffic between members is encrypted
+     * @param address of the member port; throws {@link io.tagbahn.model.NotReady} until it is open
      */
     public static RpcService seed(String cluster, boolean encrypted, Supplier<HostPort> address, LongSupplier ticker) {
         VersionCheck versions = new VersionCheck(ticker);
@@ -40,7 +40,7 @@ public final class GossipEdge {
                         Gossip.memberAddress_result::setSuccess,
                         (arguments, call) -> {
                             if (!cluster.equals(arguments.getCluster())) {
-                                throw new Unauthorized("this node is of another cluster");
+                                throw new Unauthorized("this node belongs to another cluster; check cluster.name");
                             }
                             versions.check(arguments.getVersion(), call.peer());
                             checkKeys(encrypted, arguments.isEncrypted());
@@ -52,19 +52,19 @@ public final class GossipEdge {
 
     private static void checkKeys(boolean here, boolean there) {
         if (here && !there) {
-            throw new Unauthorized("nodes of this cluster talk to each other encrypted: set cluster.keys-dir");
+            throw new Unauthorized(
+                    "this cluster encrypts traffic between nodes; set cluster.keys-dir on the joining node");
         }
         if (!here && there) {
-            throw new Unauthorized(
-                    "nodes of this cluster talk to each other unencrypted, and this one has cluster.keys-dir set:"
-                            + " all nodes have keys, or none");
+            throw new Unauthorized("traffic between the nodes of this cluster is unencrypted, but the joining node "
+                    + "has cluster.keys-dir set; give keys to all nodes or to none");
         }
     }
 
     /**
-     * What a node answers to other members.
+     * Returns the service, on the member port, that receives membership messages.
      *
-     * @param receiver throws {@link io.tagbahn.model.NotReady} until there is one
+     * @param receiver throws {@link io.tagbahn.model.NotReady} until gossip has started
      */
     public static RpcService streams(Supplier<Receiver> receiver, LongSupplier ticker) {
         VersionCheck versions = new VersionCheck(ticker);

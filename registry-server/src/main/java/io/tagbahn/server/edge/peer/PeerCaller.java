@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who calls: what stands in front of every message between nodes.
+ * Builds and verifies the header that identifies the sender of every call between nodes.
  *
- * @param cluster its name
- * @param node the id of this node
+ * @param cluster the cluster name
+ * @param node this node's id
  */
 record PeerCaller(String cluster, String node) {
 
@@ -23,7 +23,7 @@ record PeerCaller(String cluster, String node) {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** @param span that the call is made for; null where it isn't recorded */
+    /** @param span of the call; null if it is not traced */
     Caller toWire(long ring, long deadlineNanos, long nowNanos, @Nullable Span span) {
         Caller caller =
                 new Caller(cluster, node, ring, FORM, Math.max(0, (deadlineNanos - nowNanos) / NANOS_PER_MILLI));
@@ -33,10 +33,13 @@ record PeerCaller(String cluster, String node) {
         return caller;
     }
 
-    /** @throws Unauthorized where the caller is of another cluster or version, or says to be another than it has proved */
+    /**
+     * @throws Unauthorized if the caller has another cluster name or protocol version, or its id differs from its
+     *     certificate
+     */
     void check(Caller caller, RpcCall call) {
         if (!caller.getCluster().equals(cluster)) {
-            throw new Unauthorized("this node is of another cluster");
+            throw new Unauthorized("this node belongs to another cluster; check cluster.name");
         }
         Optional<String> proved = call.peerName();
         if (proved.isPresent()
@@ -49,7 +52,7 @@ record PeerCaller(String cluster, String node) {
         }
     }
 
-    /** By when the caller wants its answer, a minute from now at most. */
+    /** Returns the caller's deadline on the local clock, at most one minute from now. */
     static long deadlineNanos(Caller caller, LongSupplier ticker) {
         long millis = Math.max(0, Math.min(60_000, caller.getDeadlineMillis()));
         return ticker.getAsLong() + millis * NANOS_PER_MILLI;

@@ -51,13 +51,14 @@ import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another node, reached over a connection of its own: what waits for it is bounded, and nobody else waits with it.
+ * Another node's replica, over a dedicated connection. The calls pending for one node are bounded, so a slow node does
+ * not delay calls to others. Thread-safe.
  *
- * <p>A node that has stopped answering counts as stalled until it is heard of again.
+ * <p>A node that stops responding counts as stalled until its next response.
  */
 public final class PeerClient implements RemoteReplica {
 
-    /** Calls with less than this part of the usual time tell nothing by not being answered. */
+    /** A timeout is ignored if the call had less than 1/SHORT of the peer timeout. */
     private static final int SHORT = 4;
 
     private static final Duration LOST_INTERVAL = Duration.ofMillis(200);
@@ -74,14 +75,14 @@ public final class PeerClient implements RemoteReplica {
     private final FeatureClient features;
 
     /**
-     * A node that is connected with the first call.
+     * Creates a client that connects on the first call.
      *
      * @param id of the other node
-     * @param cluster the name of both nodes' cluster
-     * @param self the id of this node
-     * @param ring the hash of the ring as this node sees it
-     * @param timeout how long it may take to answer
-     * @param lost run where it can't be reached, or a connection to it ends; now and then, not each time
+     * @param cluster the cluster name
+     * @param self this node's id
+     * @param ring supplies the hash of this node's pending ring
+     * @param timeout the peer timeout
+     * @param lost runs when a connection fails or ends, at most every 200 ms
      */
     public PeerClient(
             String id,
@@ -142,9 +143,9 @@ public final class PeerClient implements RemoteReplica {
                 Peer.apply_result::new,
                 result -> {
                     if (result.getSuccess().getOutcomesSize() != changes.size()) {
-                        throw new RegistryFault("node " + id + " said of "
-                                + result.getSuccess().getOutcomesSize() + " changes what became of them, not of "
-                                + changes.size());
+                        throw new RegistryFault("node " + id + " returned "
+                                + result.getSuccess().getOutcomesSize() + " outcomes for " + changes.size()
+                                + " changes");
                     }
                     return WirePeer.fromWire(result.getSuccess());
                 });
@@ -180,7 +181,7 @@ public final class PeerClient implements RemoteReplica {
                 result -> WirePeer.fromWire(result.getSuccess(), PeerClient::peer));
     }
 
-    /** The form that came is the form that goes on to the caller. */
+    /** Caches the received Thrift struct, so that it is passed on to the client without being mapped again. */
     static InstanceView peer(ServicePeer wire) {
         InstanceView peer = new InstanceView(WireInstance.fromPeer(wire));
         peer.form(ServicePeer.class, instance -> wire);
@@ -280,7 +281,8 @@ public final class PeerClient implements RemoteReplica {
         long nowNanos = ticker.getAsLong();
         Duration left = Duration.ofNanos(deadlineNanos - nowNanos);
         if (left.isNegative() || left.isZero()) {
-            return CompletableFuture.failedFuture(new Unreachable("no time left for node " + id));
+            return CompletableFuture.failedFuture(
+                    new Unreachable("the deadline passed before node " + id + " could be called"));
         }
         Span current = Span.current();
         Span asking = current == null ? null : current.asking(method, id);
@@ -297,7 +299,7 @@ public final class PeerClient implements RemoteReplica {
             try {
                 return value.apply(result);
             } catch (RegistryException e) {
-                throw new RegistryFault("node " + id + " sent what is not valid: " + e.getMessage(), e);
+                throw new RegistryFault("node " + id + " sent an invalid response: " + e.getMessage(), e);
             }
         });
         if (asking == null) {

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses nodes of another {@linkplain ProtocolVersion version}, and says so in the log once a minute at most. */
+/** Rejects nodes with another {@linkplain ProtocolVersion protocol version}, and logs that at most once a minute. */
 final class VersionCheck {
 
     private static final long SAID_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
@@ -25,7 +25,7 @@ final class VersionCheck {
         this.saidAtNanos = new AtomicLong(ticker.getAsLong() - SAID_EVERY_NANOS);
     }
 
-    /** @throws Unauthorized where the version isn't this node's */
+    /** @throws Unauthorized if the version differs from this node's */
     void check(int version, SocketAddress from) {
         if (version == ProtocolVersion.PRESENT) {
             return;
@@ -34,7 +34,7 @@ final class VersionCheck {
         long saidNanos = saidAtNanos.get();
         if (nowNanos - saidNanos >= SAID_EVERY_NANOS && saidAtNanos.compareAndSet(saidNanos, nowNanos)) {
             log.warn(
-                    "refused a node at {}: it speaks version {} of the protocol between nodes, and this one version {}",
+                    "rejected the node at {}: it uses cluster protocol version {}, and this node uses version {}",
                     from,
                     version,
                     ProtocolVersion.PRESENT);
@@ -43,8 +43,8 @@ final class VersionCheck {
     }
 
     static Unauthorized refusal(int version) {
-        return new Unauthorized("nodes of this cluster speak version " + ProtocolVersion.PRESENT
-                + " of the protocol between nodes, and the caller version " + version
-                + ": they can't be in one cluster, and can't be upgraded one after the other");
+        return new Unauthorized(
+                "this cluster uses protocol version " + ProtocolVersion.PRESENT + " and the caller uses version "
+                        + version + "; they cannot share a cluster, so a rolling upgrade between them is not possible");
     }
 }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Change} on the wire between nodes. */
+/** Maps replicated {@link Change}s to and from their Thrift types. */
 public final class WireChange {
 
     private WireChange() {}
@@ -42,10 +42,10 @@ public final class WireChange {
             }
             return io.tagbahn.thrift.peer.Change.removal(wire);
         }
-        throw new IllegalArgumentException("no form for " + change);
+        throw new IllegalArgumentException("no Thrift mapping for " + change);
     }
 
-    /** @throws InvalidArgument where another node sent what is no change, with its place in the list */
+    /** @throws InvalidArgument if a change is invalid; the field names its index */
     public static List<Change> fromWire(List<io.tagbahn.thrift.peer.Change> wire) {
         List<Change> changes = new ArrayList<>(wire.size());
         for (int i = 0; i < wire.size(); i++) {
@@ -78,7 +78,7 @@ public final class WireChange {
                     removal.isEnded(),
                     removal.isSetKeptMillis() ? Math.max(0, removal.getKeptMillis()) : Long.MAX_VALUE);
         }
-        throw new InvalidArgument("kind", "not known here");
+        throw new InvalidArgument("kind", "unknown kind of change");
     }
 
     static RecordCopy record(Change.RecordCopy copy) {
@@ -105,7 +105,7 @@ public final class WireChange {
 
     private static long positive(String field, long value) {
         if (value < 1) {
-            throw new InvalidArgument(field, value + " is not within 1..");
+            throw new InvalidArgument(field, "must be at least 1, got " + value);
         }
         return value;
     }

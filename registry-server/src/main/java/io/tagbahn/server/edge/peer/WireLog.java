@@ -8,7 +8,7 @@ import io.tagbahn.server.protocol.LoggedChanges;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Logs of changes between nodes, on the wire. */
+/** Maps change logs to and from their Thrift types. */
 public final class WireLog {
 
     private WireLog() {}
@@ -49,15 +49,15 @@ public final class WireLog {
             case 0 -> LoggedChange.Kind.ADDED;
             case 1 -> LoggedChange.Kind.REMOVED;
             case 2 -> LoggedChange.Kind.TOUCHED;
-            default -> throw new InvalidArgument("kinds", wire + " is not within 0..2");
+            default -> throw new InvalidArgument("kinds", "must be between 0 and 2, got " + wire);
         };
     }
 
-    /** @throws InvalidArgument where another node sent what fits together in no way */
+    /** @throws InvalidArgument if the kinds are invalid or do not match the entries */
     public static LoggedChanges fromWire(io.tagbahn.thrift.peer.LoggedChanges wire) {
         byte[] kinds = wire.getKinds();
         if (kinds.length != wire.getEntriesSize()) {
-            throw new InvalidArgument("kinds", kinds.length + " are not " + wire.getEntriesSize());
+            throw new InvalidArgument("kinds", "must have " + wire.getEntriesSize() + " elements, got " + kinds.length);
         }
         List<LoggedChange> changes = new ArrayList<>(kinds.length);
         for (int i = 0; i < kinds.length; i++) {

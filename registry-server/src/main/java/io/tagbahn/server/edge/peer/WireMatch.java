@@ -27,7 +27,7 @@ final class WireMatch {
         return new MatchRequest(WireSemantics.fromWire(wire.getQuery()), wire.getOntologyVersion());
     }
 
-    /** Each instance goes over the wire once, whatever the number of its tags. */
+    /** Encodes each instance once, however many of its tags match. */
     static <P> io.tagbahn.thrift.peer.Matched toWire(MatchResponse<P> matched, Function<P, ServicePeer> form) {
         IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
         List<ServicePeer> peers = new ArrayList<>();
@@ -61,7 +61,7 @@ final class WireMatch {
                 matched.nearMisses());
     }
 
-    /** @throws InvalidArgument where another node sent places outside its list */
+    /** @throws InvalidArgument if an index is outside the list of instances, or a distance is negative */
     static <P> MatchResponse<P> fromWire(io.tagbahn.thrift.peer.Matched wire, Function<ServicePeer, P> form) {
         List<P> peers = new ArrayList<>(wire.getPeersSize());
         wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
@@ -70,12 +70,13 @@ final class WireMatch {
             List<P> under = new ArrayList<>(match.getPlacesSize());
             for (int place : match.getPlaces()) {
                 if (place < 0 || place >= peers.size()) {
-                    throw new InvalidArgument("places", place + " is not within 0.." + (peers.size() - 1));
+                    throw new InvalidArgument(
+                            "places", "must be between 0 and " + (peers.size() - 1) + ", got " + place);
                 }
                 under.add(peers.get(place));
             }
             if (match.getDistance() < 0) {
-                throw new InvalidArgument("distance", match.getDistance() + " is not within 0..");
+                throw new InvalidArgument("distance", "must be at least 0, got " + match.getDistance());
             }
             found.add(new MatchResponse.Found<>(
                     new Match(

@@ -17,11 +17,11 @@ final class WireOntologyHead {
                 head.iri(), head.version(), head.contentHash(), head.mediaType(), head.bytes());
     }
 
-    /** @throws InvalidArgument where another node sent what is no head */
+    /** @throws InvalidArgument if the IRI or the size is invalid */
     static OntologyHead fromWire(io.tagbahn.thrift.peer.OntologyHead wire) {
         WireOntology.iri(wire.getIri());
         if (wire.getBytes() < 0) {
-            throw new InvalidArgument("bytes", wire.getBytes() + " is not within 0..");
+            throw new InvalidArgument("bytes", "must be at least 0, got " + wire.getBytes());
         }
         return new OntologyHead(
                 wire.getIri(), wire.getVersion(), wire.getContentHash(), wire.getMediaType(), wire.getBytes());

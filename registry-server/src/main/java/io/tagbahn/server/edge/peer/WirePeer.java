@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Questions and answers between nodes, on the wire. Changes: see {@link WireChange}. */
+/** Maps requests and responses between nodes to and from their Thrift types. See {@link WireChange} for changes. */
 public final class WirePeer {
 
     private WirePeer() {}
@@ -46,7 +46,7 @@ public final class WirePeer {
         return new ReplicaStatus(wire.getRing(), wire.isFilled(), wire.isHolding(), wire.getWhole());
     }
 
-    // ------------------------------------------------------------ decisions
+    // ------------------------------------------------------------ primary writes
 
     public static io.tagbahn.thrift.peer.Decision toWire(WriteRequest decision) {
         if (decision instanceof WriteRequest.Registration registration) {
@@ -57,10 +57,10 @@ public final class WirePeer {
             StatusQuery query = new StatusQuery(change.id().value(), WireInstance.toWire(change.status()));
             return io.tagbahn.thrift.peer.Decision.status(query.setReason(change.reason()));
         }
-        throw new IllegalArgumentException("no form for " + decision);
+        throw new IllegalArgumentException("no Thrift mapping for " + decision);
     }
 
-    /** @throws InvalidArgument where another node sent what is no decision */
+    /** @throws InvalidArgument if the request is invalid or of an unknown kind */
     public static WriteRequest fromWire(io.tagbahn.thrift.peer.Decision wire) {
         if (wire.isSetRegistration()) {
             return new WriteRequest.Registration(WireRegisterCommand.command(wire.getRegistration()));
@@ -73,13 +73,13 @@ public final class WirePeer {
                     WireInstance.fromWire(query.getStatus()),
                     query.isSetReason() ? query.getReason() : "");
         }
-        throw new InvalidArgument("decision", "not known here");
+        throw new InvalidArgument("decision", "unknown kind of write");
     }
 
     /**
-     * What became of a decision, without the entries of its record where whoever asked has named them all.
+     * Encodes the primary's response. It omits the record's entries if the request listed all of them.
      *
-     * @param brief whether he can do without
+     * @param brief whether the requester can restore omitted entries
      */
     public static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided, WriteRequest decision, boolean brief) {
         io.tagbahn.thrift.peer.Decided wire = toWire(decided);
@@ -102,7 +102,7 @@ public final class WirePeer {
         return wire;
     }
 
-    /** @param decision that was asked for */
+    /** Decodes the primary's response, and restores omitted entries from the request. */
     public static WriteResponse fromWire(io.tagbahn.thrift.peer.Decided wire, WriteRequest decision) {
         if (wire.isAsNamed() && wire.isSetRecord() && decision instanceof WriteRequest.Registration registration) {
             wire.getRecord().setEntries(registration.command().entries());
@@ -176,7 +176,7 @@ public final class WirePeer {
 
     // ------------------------------------------------------------ reads
 
-    /** Each instance goes over the wire once, whatever the number of entries that it is under. */
+    /** Encodes each instance once, however many entries it is under. */
     public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> looked, Function<P, ServicePeer> form) {
         IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
         List<ServicePeer> peers = new ArrayList<>();
@@ -201,7 +201,7 @@ public final class WirePeer {
         return new io.tagbahn.thrift.peer.Looked(toWire(looked.node()), peers, places, unfilled);
     }
 
-    /** @throws InvalidArgument where another node sent places outside its list */
+    /** @throws InvalidArgument if an index is out of range */
     public static <P> LookupResponse<P> fromWire(io.tagbahn.thrift.peer.Looked wire, Function<ServicePeer, P> form) {
         List<P> peers = new ArrayList<>(wire.getPeersSize());
         wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
@@ -210,7 +210,8 @@ public final class WirePeer {
             List<P> under = new ArrayList<>(places.size());
             for (int place : places) {
                 if (place < 0 || place >= peers.size()) {
-                    throw new InvalidArgument("places", place + " is not within 0.." + (peers.size() - 1));
+                    throw new InvalidArgument(
+                            "places", "must be between 0 and " + (peers.size() - 1) + ", got " + place);
                 }
                 under.add(peers.get(place));
             }
@@ -218,7 +219,7 @@ public final class WirePeer {
         }
         for (int place : wire.getUnfilled()) {
             if (place < 0 || place >= found.size()) {
-                throw new InvalidArgument("unfilled", place + " is not within 0.." + (found.size() - 1));
+                throw new InvalidArgument("unfilled", "must be between 0 and " + (found.size() - 1) + ", got " + place);
             }
             found.set(place, new LookupResponse.Found<>(found.get(place).peers(), false));
         }
@@ -233,7 +234,7 @@ public final class WirePeer {
         return new EntryList(fromWire(wire.getNode()), wire.getEntries(), wire.isMore());
     }
 
-    // ------------------------------------------------------------ copies and comparisons
+    // ------------------------------------------------------------ state transfer and anti-entropy
 
     public static io.tagbahn.thrift.peer.Place toWire(ScanCursor place) {
         io.tagbahn.thrift.peer.Place wire = new io.tagbahn.thrift.peer.Place(place.bucket());

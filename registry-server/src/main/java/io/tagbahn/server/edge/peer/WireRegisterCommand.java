@@ -11,7 +11,7 @@ final class WireRegisterCommand {
 
     private WireRegisterCommand() {}
 
-    /** A registration that another node has read; its tags are taken as they are. */
+    /** Decodes a registration. Its tags are not parsed again, because the coordinator has done that. */
     static RegisterCommand command(RegisterQuery wire) {
         return new RegisterCommand(
                 WireInstance.fromWire(wire.getInstance()),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Calls between nodes: the door through which other nodes reach this one's replica, and the way to theirs. */
+/** Calls between nodes: the server side, the clients, and the mapping to the Thrift types of {@code peer.thrift}. */
 @NullMarked
 package io.tagbahn.server.edge.peer;
 

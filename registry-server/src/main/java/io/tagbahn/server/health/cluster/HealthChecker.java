@@ -31,22 +31,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part of the checks of instances: it checks those whose first home it is on the ring that is read, and
- * tells the others, as any change of a record is told, when one begins to fail or works again.
+ * Runs the health checks of the instances whose first home this node is on the current ring, and replicates each new
+ * verdict like any other change of the record. Thread-safe.
  *
- * <p>As another home of an instance it checks that once when it is asked to, by its own record of it: who asks can name
- * no other address.
+ * <p>There is no election. While views differ, two nodes or none may check an instance, and both are harmless.
+ *
+ * <p>It also probes an instance once when another home asks for confirmation. It uses its own record for that, so the
+ * requester cannot name an arbitrary address.
  */
 public final class HealthChecker implements HealthPeer, AutoCloseable {
 
-    /** How often it looks which instances it is to check. */
+    /** How often the set of instances to check is refreshed. */
     static final Duration SYNC = Duration.ofMillis(500);
 
     private static final Duration TICK = Duration.ofMillis(50);
 
     private static final Duration WRITE_DEADLINE = Duration.ofSeconds(5);
 
-    /** A wave holds a verdict back after every check; the log tells of it no more often than this. */
+    /** Minimum time between two warnings about a mass failure, which withholds a verdict after every probe. */
     private static final Duration WAVE_WARNING = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(HealthChecker.class);
@@ -105,9 +107,9 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         closed = true;
     }
 
-    // ------------------------------------------------------------ what is to be checked
+    // ------------------------------------------------------------ selecting instances
 
-    /** What the store said, and when. */
+    /** The instances with a check, and the store version they were read at. */
     private record Listed(long version, List<CheckedInstance> instances) {}
 
     private void sync() {
@@ -124,7 +126,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                             : Optional.of(new Listed(version, store.checkedInstances()));
                 })
                 .whenComplete((listed, error) -> {
-                    // A store that is too busy is asked again; what is checked goes on to be.
+                    // If the store is too busy, the current checks continue until the next refresh.
                     if (error == null && listed.isPresent()) {
                         take(view, listed.get());
                     }
@@ -139,8 +141,8 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         long nowNanos = ticker.getAsLong();
         if (held > warnedOfHeld && (warnedOfHeld == 0 || nowNanos - warnedNanos >= WAVE_WARNING.toNanos())) {
             log.warn(
-                    "{} verdicts held back: so many instances fail their checks at once that the fault may be this"
-                            + " node's, and no other home can say",
+                    "{} health verdicts withheld: so many instances fail at once that this node's "
+                            + "network may be at fault, and no other home can confirm",
                     held - warnedOfHeld);
             warnedOfHeld = held;
             warnedNanos = nowNanos;
@@ -160,16 +162,19 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             effects = checks.watch(own, ticker.getAsLong());
             int left = checks.figures().left();
             if (before == 0 && left > 0) {
-                log.warn("{} instances more than this node may check (health.instances) go unchecked", left);
+                log.warn(
+                        "{} instances are not health-checked because this node has "
+                                + "reached its limit; raise health.instances",
+                        left);
             }
             seen = view;
-            // It looks again until all that goes unchecked has ceased to fail.
+            // Refresh again until no unchecked instance is still marked as failing.
             seenVersion = effects.isEmpty() ? listed.version() : -1;
         }
         carryOut(effects);
     }
 
-    // ------------------------------------------------------------ what is to be done
+    // ------------------------------------------------------------ executing effects
 
     private void tick() {
         if (closed) {
@@ -246,7 +251,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                         : CompletableFuture.completedFuture(List.of(outcome)));
     }
 
-    /** One that doesn't answer, or is of a version that checks nothing, can't say. */
+    /** Asks another home to probe. A node that does not respond, or whose version has no checks, counts as UNKNOWN. */
     private CompletionStage<CheckResponse.Outcome> ask(HealthPeer other, InstanceId id, Duration timeout) {
         return other.check(id, ticker.getAsLong() + timeout.toNanos())
                 .handle((checked, error) -> error == null ? checked.outcome() : CheckResponse.Outcome.UNKNOWN);
@@ -259,7 +264,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                         deadlineNanos,
                         (store, now) -> store.setVerdict(instance, declare.failing(), declare.reason(), now))
                 .whenComplete((held, error) -> {
-                    // Where it could not be kept, the next check says the same again.
+                    // If the verdict could not be stored, the next probe produces it again.
                     if (error == null && held.isPresent()) {
                         kept(declare, held.get(), deadlineNanos);
                     }
@@ -268,21 +273,21 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     private void kept(HealthEffect.Declare declare, InstanceSnapshot held, long deadlineNanos) {
         if (declare.failing()) {
-            log.info("instance {} fails its checks: {}", held.id(), declare.reason());
+            log.info("instance {} is failing its health check: {}", held.id(), declare.reason());
         } else {
-            log.info("instance {} no longer counts as failing", held.id());
+            log.info("instance {} is no longer failing its health check", held.id());
         }
         synchronized (checks) {
             checks.declared(declare, held.verdict(), ticker.getAsLong());
         }
         // Nodes that miss it get it through hinted handoff, or through anti-entropy at the latest.
         coordinator.replicate(held, deadlineNanos).exceptionally(error -> {
-            log.debug("not all have heard of instance {}", held.id(), error);
+            log.debug("could not replicate the health verdict of instance {}", held.id(), error);
             return null;
         });
     }
 
-    // ------------------------------------------------------------ as another home
+    // ------------------------------------------------------------ confirming for another home
 
     @Override
     public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
@@ -290,7 +295,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                 .thenApply(result -> new CheckResponse(state.node(), result.outcome(), result.reason()));
     }
 
-    /** Checks an instance once; nothing is known of one whose record isn't here. */
+    /** Probes an instance once. The result is unknown if this node has no record of it. */
     private CompletionStage<ProbeResult> once(InstanceId id, long deadlineNanos) {
         return replica.write(
                         deadlineNanos,
@@ -300,7 +305,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                                 .filter(instance -> instance.check().isPresent()))
                 .thenCompose(instance -> instance.isPresent()
                         ? prober.probe(instance.get())
-                        : CompletableFuture.completedFuture(
-                                ProbeResult.unknown("no record of the instance with a check")));
+                        : CompletableFuture.completedFuture(ProbeResult.unknown(
+                                "this node has no record of the instance, or the record has no check")));
     }
 }

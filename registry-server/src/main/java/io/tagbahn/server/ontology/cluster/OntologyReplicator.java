@@ -35,24 +35,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How documents get to every node: a change is told to all that can be reached, who fetch it; and nodes compare what they
- * know with each other from time to time, for those that could not.
+ * Replicates ontologies to all nodes. Thread-safe.
  *
- * <p>Changes of one IRI are ordered the same everywhere, so that nodes come to the same set in whatever order they hear.
+ * <p>A change is announced to all reachable nodes. They pull the document in parts, so that the receiver sets the pace
+ * and messages stay small. Each node also compares digests with a few random peers periodically, to catch up on what it
+ * missed.
+ *
+ * <p>Changes of one IRI have the same total order everywhere, so nodes converge whatever the order of delivery.
  */
 public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
-    /** Bytes of one part of a document: it has to fit into a message. */
+    /** Bytes in one part of a document, which must fit into a frame. */
     static final int PART_BYTES = 1 << 20;
 
-    /** While this node doesn't know yet what is in force; twice as long after each time, up to {@link #RETRY}. */
+    /** Initial retry delay until the first synchronization. It doubles up to {@link #RETRY}. */
     private static final Duration UNTIL_KNOWN = Duration.ofMillis(50);
 
-    /** Nodes that are asked at a time: so that comparing costs a node the same however many there are. */
+    /** Peers per round, so that the cost does not grow with the cluster. */
     private static final int ASKED_MAX = 3;
 
     private static final Duration RETRY = Duration.ofMillis(500);
-    /** For a document on its way, all its parts. */
+    /** Time limit for fetching all parts of a document. */
     private static final Duration FETCH = Duration.ofSeconds(60);
 
     private static final Logger log = LoggerFactory.getLogger(OntologyReplicator.class);
@@ -68,11 +71,11 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
 
     private volatile boolean compared;
-    /** Of one round after the other. */
+    /** Used by one round at a time. */
     private volatile Duration untilKnown = UNTIL_KNOWN;
 
     private volatile boolean closed;
-    /** The document that was asked for last: parts of one are asked for one after the other. */
+    /** Caches the last requested document, because its parts are requested in sequence. */
     private final AtomicReference<@Nullable Kept> last = new AtomicReference<>();
 
     private record Kept(OntologyHead head, CompletableFuture<byte[]> document) {}
@@ -99,7 +102,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         timer.after(Duration.ZERO, this::round);
     }
 
-    /** Whether this node knows what is in force: its own documents, and those of a node that was there before it. */
+    /** Returns true once this node has loaded its own documents and synchronized with an older node, or is alone. */
     public boolean isReady() {
         return shelf.isLoaded() && (compared || state.view().isAlone());
     }
@@ -116,10 +119,10 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     // ------------------------------------------------------------ changes
 
     /**
-     * Takes a change into force here and at all nodes that can be reached.
+     * Activates a change on this node and on all reachable nodes.
      *
-     * @param admission is run before anything changes; what it throws ends the change
-     * @return for people: the nodes that don't have it
+     * @param admission runs before anything changes, and may throw to abort the change
+     * @return the nodes that do not have the change yet
      */
     public CompletionStage<List<String>> spread(
             OntologyHead head, byte[] document, Runnable admission, long deadlineNanos) {
@@ -133,25 +136,26 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                 peers,
                 peer -> peer.ontologyChanged(view.self(), head, deadlineNanos),
                 (node, error) -> log.warn(
-                        "node {} has not taken ontology {} yet{}",
+                        "node {} has not activated ontology {} yet{}",
                         node,
                         head.iri(),
                         error.map(cause -> ": " + cause).orElse("")));
     }
 
-    /** Gets a change from another node and takes it into force; true where it, or something newer, is. */
+    /** Fetches a change from another node and activates it. Returns true once it or a newer one is active. */
     private CompletionStage<Boolean> fetch(String from, OntologyHead head, long deadlineNanos) {
         if (!shelf.isLoaded()) {
             return CompletableFuture.failedFuture(
-                    new NotReady("the node is still reading its ontologies", Optional.of(RETRY)));
+                    new NotReady("the node is still loading its ontologies", Optional.of(RETRY)));
         }
         if (shelf.present().has(head)) {
-            // It may have been taken and not be in force yet: documents come one after the other.
+            // It may be accepted but not active yet. Queue behind it, since documents are processed in order.
             return shelf.submit(() -> true);
         }
         if (head.bytes() > shelf.terms().document().bytesMax()) {
             return CompletableFuture.failedFuture(new InvalidArgument(
-                    "document", "larger than " + shelf.terms().document().bytesMax() + " bytes"));
+                    "document",
+                    "must be at most " + shelf.terms().document().bytesMax() + " bytes, got " + head.bytes()));
         }
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
         CompletionStage<Boolean> under = fetching.putIfAbsent(head, fresh);
@@ -178,20 +182,23 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         }
         Optional<OntologyPeer> peer = peer(from);
         if (peer.isEmpty()) {
-            return CompletableFuture.failedFuture(new NotReady("node " + from + " is gone", Optional.empty()));
+            return CompletableFuture.failedFuture(
+                    new NotReady("node " + from + " is no longer a member", Optional.empty()));
         }
         long partNanos = ticker.getAsLong() + 10 * peerTimeout.toNanos();
         long untilNanos = partNanos - deadlineNanos < 0 ? partNanos : deadlineNanos;
         return peer.get().ontologyPart(head, offset, untilNanos).thenCompose(bytes -> {
             if (bytes.length == 0 || bytes.length > into.length - offset) {
-                throw new InvalidArgument("document", "node " + from + " sent a part that does not fit");
+                throw new InvalidArgument(
+                        "document",
+                        "node " + from + " sent a part with an invalid length of " + bytes.length + " bytes");
             }
             System.arraycopy(bytes, 0, into, offset, bytes.length);
             return part(from, head, into, offset + bytes.length, deadlineNanos);
         });
     }
 
-    /** The document of a head that this node holds. */
+    /** Reads the document of a local head. */
     private CompletionStage<byte[]> bytes(OntologyHead head) {
         Kept kept = last.get();
         if (kept != null && kept.head().equals(head) && !kept.document().isCompletedExceptionally()) {
@@ -204,7 +211,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         return read;
     }
 
-    // ------------------------------------------------------------ comparing
+    // ------------------------------------------------------------ anti-entropy
 
     private void round() {
         if (closed) {
@@ -212,7 +219,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         }
         List<String> others = someOthers();
         if (others.isEmpty() || !shelf.isLoaded()) {
-            // A node by itself knows what there is to know, also when others come.
+            // A node that was alone has the full set, also once others join it.
             compared |= shelf.isLoaded();
             timer.after(next(), this::round);
             return;
@@ -238,7 +245,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         });
     }
 
-    /** Chosen anew each time; while this node doesn't know what is in force, those that were there before it. */
+    /** Picks random peers. Until the first synchronization, it prefers nodes that are not joining themselves. */
     private List<String> someOthers() {
         ClusterView view = state.view();
         List<String> others = new ArrayList<>();
@@ -252,7 +259,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             }
         }
         List<String> from = compared || before.isEmpty() ? others : before;
-        Collections.sort(from); // so that chance alone decides
+        Collections.sort(from); // so that the choice depends on the random source only
         List<String> some = new ArrayList<>();
         while (some.size() < ASKED_MAX && !from.isEmpty()) {
             some.add(from.remove(random.nextInt(from.size())));
@@ -264,16 +271,17 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         if (!compared) {
             return untilKnown;
         }
-        // Nodes that were started together should not compare together.
+        // Jitter, so that nodes started together do not compare together.
         return Duration.ofNanos(interval.toNanos() / 2 + random.nextLong(interval.toNanos()));
     }
 
-    /** Gets from another node what it knows better. */
+    /** Fetches the documents for which another node has a newer version. */
     private CompletionStage<Void> compare(String node) {
         OntologySet set = shelf.present();
         Optional<OntologyPeer> peer = peer(node);
         if (peer.isEmpty()) {
-            return CompletableFuture.failedFuture(new NotReady("node " + node + " is gone", Optional.empty()));
+            return CompletableFuture.failedFuture(
+                    new NotReady("node " + node + " is no longer a member", Optional.empty()));
         }
         long nowNanos = ticker.getAsLong();
         return peer.get()
@@ -289,7 +297,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                         .handle((taken, error) -> {
                             if (error != null && !closed) {
                                 log.warn(
-                                        "could not get ontology {} from node {}: {}",
+                                        "could not fetch ontology {} from node {}: {}",
                                         head.iri(),
                                         node,
                                         Futures.cause(error).toString());
@@ -307,7 +315,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
         if (!shelf.isLoaded()) {
             return CompletableFuture.failedFuture(
-                    new NotReady("the node is still reading its ontologies", Optional.of(Duration.ofSeconds(1))));
+                    new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
         OntologySet set = shelf.present();
         List<OntologyHead> heads = set.digest().equals(digest)
@@ -323,7 +331,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         }
         return bytes(head).thenApply(document -> {
             if (offset < 0 || offset > document.length) {
-                throw new InvalidArgument("offset", offset + " is not within 0.." + document.length);
+                throw new InvalidArgument("offset", "must be between 0 and " + document.length + ", got " + offset);
             }
             return Arrays.copyOfRange(document, offset, (int) Math.min(document.length, (long) offset + PART_BYTES));
         });
