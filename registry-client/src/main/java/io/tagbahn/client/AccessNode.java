@@ -8,13 +8,13 @@ import io.tagbahn.model.TokenRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** One node of the registry, as it can be called for tokens; in all else as a {@link RegistryNode}. */
+/** The token calls of one registry node. Follows the contract of {@link RegistryNode}. */
 interface AccessNode {
 
     CompletionStage<NewToken> createToken(TokenRequest request, CallContext context);
 
     CompletionStage<List<TokenInfo>> listTokens(CallContext context);
 
-    /** Answers which nodes could not be told at once. */
+    /** Returns the nodes that could not be notified immediately. */
     CompletionStage<List<String>> revokeToken(String id, CallContext context);
 }

@@ -4,19 +4,19 @@ package io.tagbahn.client;
 import java.time.Duration;
 
 /**
- * How long calls may take, and how they are repeated.
+ * Timeouts and retries of calls to the registry. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param readTimeout deadline of a call that reads, all its attempts together; 1 ms to 10 min
- * @param writeTimeout deadline of a call that writes, all its attempts together; 1 ms to 10 min
- * @param attemptsMax tries of one call, the first included; 1..16
- * @param backoffMin upper bound of the random wait before the first repetition to a node that was tried already; doubles
- *     with each further one
- * @param backoffMax upper bound of that wait however often it doubled
- * @param avoidFailedFor how long a node that failed is asked only when no other is left; doubles with each failure after
- *     that; 0 (never) to 10 min
- * @param avoidFailedMax longest such time, however often it doubled
- * @param retryShare repetitions that all calls of the client may make together, for each call; 0..1
- * @param retriesPerSecond repetitions that they may make besides; 0..1000
+ * @param readTimeout deadline of a read, including all attempts; 1 ms to 10 min, default 1 s
+ * @param writeTimeout deadline of a write, including all attempts; 1 ms to 10 min, default 10 s
+ * @param attemptsMax attempts per call, including the first; 1 to 16, default 3
+ * @param backoffMin upper bound of the random delay before the first retry on a node that was already tried; doubles
+ *     with each further retry; 1 ms to 10 min, default 50 ms
+ * @param backoffMax cap on that bound; {@code backoffMin} to 10 min, default 1 s
+ * @param avoidFailedFor how long a failed node is ejected, that is, used only if no other node is left; doubles with
+ *     each further failure; 0 (no ejection) to 10 min, default 2 s
+ * @param avoidFailedMax cap on the ejection time; {@code avoidFailedFor} to 10 min, default 30 s
+ * @param retryShare the client's retry budget as a fraction of its calls in the last 10 s; 0 to 1, default 0.2
+ * @param retriesPerSecond retries allowed in addition to {@code retryShare}; 0 to 1,000, default 10
  */
 public record CallConfig(
         Duration readTimeout,
@@ -29,7 +29,7 @@ public record CallConfig(
         double retryShare,
         double retriesPerSecond) {
 
-    /** The while over which repetitions are counted. */
+    /** The sliding window of the retry budget. */
     static final Duration RETRY_WINDOW = Duration.ofSeconds(10);
 
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
@@ -48,10 +48,7 @@ public record CallConfig(
         Ranges.check("call.retriesPerSecond", retriesPerSecond, 0.0, 1_000.0);
     }
 
-    /**
-     * 1 s for reads, 10 s for writes, three attempts, waits of up to 50 ms that double up to 1 s; nodes that failed are
-     * avoided for 2 s, doubling up to 30 s; repetitions for a fifth of the calls and ten a second.
-     */
+    /** Returns the defaults, which are listed with the record's components. */
     public static CallConfig defaults() {
         return new CallConfig(
                 Duration.ofSeconds(1),

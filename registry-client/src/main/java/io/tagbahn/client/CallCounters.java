@@ -2,23 +2,25 @@
 package io.tagbahn.client;
 
 /**
- * What a client has done since it was made, in numbers that only grow; apart from {@code nodes}, which is as of now.
+ * A snapshot of a {@link RegistryClient}'s counters. All values except {@code nodes} are totals since the client was
+ * created.
  *
- * @param calls to the registry, however many attempts each took
- * @param attempts calls to a node
- * @param retries attempts after the first of their call
- * @param succeeded calls that ended with an answer, also an error that the registry gave as its answer
- * @param failed calls that ended because no node could answer them
- * @param retriesRefused repetitions that the budget had no room for
- * @param rejected attempts that a node rejected for overload
- * @param throttled attempts not made because the registry rejects most calls
- * @param held calls that waited because the registry had asked for time
- * @param heldBack calls that failed at once because the registry had asked for more time than they had
- * @param ejections nodes taken out of the choice for a while
- * @param refreshes kept answers asked for anew in the background
- * @param refreshesFailed those of them that brought nothing that could be used
- * @param staleAnswers kept answers handed out in place of one that the registry could not give
- * @param nodes nodes that calls may go to
+ * @param calls calls to the registry, regardless of the number of attempts
+ * @param attempts requests sent to a node
+ * @param retries attempts other than the first of a call
+ * @param succeeded calls that got a response, including error responses such as {@code NotFound}
+ * @param failed calls that no node could serve
+ * @param retriesRefused retries denied by the retry budget
+ * @param rejected attempts that a node rejected because of overload
+ * @param throttled attempts dropped by client-side throttling because the registry rejects most calls
+ * @param held calls that waited for a retry-after delay requested by the registry
+ * @param heldBack calls that failed immediately because that delay exceeded their deadline, or too many calls were
+ *     waiting
+ * @param ejections times a node was temporarily ejected
+ * @param refreshes background refreshes of cached results
+ * @param refreshesFailed background refreshes that failed
+ * @param staleAnswers stale results served from the cache
+ * @param nodes current number of nodes that calls may go to
  */
 public record CallCounters(
         long calls,

@@ -15,14 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which code of the library's user runs: listeners, and what follows on the stages that the user was given.
+ * The thread that runs application code: listeners, and continuations of the stages returned by the API.
  *
- * <p>Such code may block, and may make blocking calls of the client: it holds up other such code only, neither
- * heartbeats nor the network.
+ * <p>That code may block and may make blocking client calls. It delays only other callbacks, never heartbeats or
+ * network I/O.
  */
 final class Callbacks implements Executor {
 
-    /** Tasks that wait; one more runs where it comes from (stages) or is dropped (listeners). */
+    /**
+     * Queue capacity. When the queue is full, stages complete on the calling thread and listener events are dropped.
+     */
     static final int WAITING_MAX = 100_000;
 
     private static final long IDLE_SECONDS = 10;
@@ -34,7 +36,7 @@ final class Callbacks implements Executor {
         this.executor = executor;
     }
 
-    /** Callbacks on one daemon thread of this name, which is there while there is something to do. */
+    /** Creates callbacks that run on one daemon thread, which exits when idle. */
     static Callbacks onThread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
@@ -42,7 +44,7 @@ final class Callbacks implements Executor {
         return new Callbacks(executor);
     }
 
-    /** Runs a task on the thread; where that is no longer possible, at once, because a stage has to complete. */
+    /** Runs a task on the callback thread, or inline if it is rejected, because a stage must always complete. */
     @Override
     public void execute(Runnable task) {
         try {
@@ -52,16 +54,18 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** Tells a listener something; its exceptions are logged and stop nothing. */
+    /** Notifies a listener. Its exceptions are logged and otherwise ignored. */
     void tell(Runnable listener) {
         try {
             executor.execute(() -> guarded(listener));
         } catch (RejectedExecutionException e) {
-            log.warn("a registration event was dropped: {} tasks wait, or the client is closed", WAITING_MAX);
+            log.warn(
+                    "dropped a registration event: the callback queue is full ({} tasks) or the client is closed",
+                    WAITING_MAX);
         }
     }
 
-    /** A listener's task of which one at most waits; it is not dropped where too many tasks wait. */
+    /** Wraps a listener task so that it is queued at most once and is not dropped when the queue is full. */
     CoalescingTask coalesced(Scheduler timer, Runnable listener) {
         return new CoalescingTask(executor, timer, () -> guarded(listener));
     }
@@ -70,11 +74,11 @@ final class Callbacks implements Executor {
         try {
             listener.run();
         } catch (RuntimeException e) {
-            log.warn("a listener failed", e);
+            log.warn("listener threw an exception", e);
         }
     }
 
-    /** The same result, on this thread. */
+    /** Returns a stage with the same result that completes on the callback thread. */
     <T> CompletionStage<T> on(CompletionStage<T> stage) {
         CompletableFuture<T> handed = new CompletableFuture<>();
         stage.whenCompleteAsync(
@@ -86,10 +90,10 @@ final class Callbacks implements Executor {
                     }
                 },
                 this);
-        return handed; // a view of it would wrap the exceptions
+        return handed; // a minimal stage would wrap the exceptions
     }
 
-    /** Takes nothing more; what waits still runs. */
+    /** Stops accepting tasks. Queued tasks still run. */
     void close() {
         executor.shutdown();
     }

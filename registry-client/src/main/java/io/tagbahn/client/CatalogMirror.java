@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All entries of the registry, kept up to date: first in pages, then by their changes, for which one call waits.
+ * Mirrors all entries of the registry: loads a snapshot page by page, then long-polls for changes.
  *
- * <p>Where the registry has a new copy begin, the old one stands until the new one is whole.
+ * <p>If the registry restarts the snapshot, the old one stays in use until the new one is complete.
  */
 final class CatalogMirror {
 
-    /** Is told of what is different. */
+    /** Receives the differences. */
     interface Listener {
-        /** @return completes when the next change may be told */
+        /** Returns a stage that completes when the listener is ready for the next change. */
         CompletionStage<Void> changed(List<String> added, List<String> removed);
     }
 
@@ -36,7 +36,7 @@ final class CatalogMirror {
     private final int entriesMax;
     private final Listener listener;
     private Set<String> entries = new HashSet<>();
-    /** A new copy that is not whole yet. */
+    /** A new snapshot that is still loading. */
     private Optional<Set<String>> fresh = Optional.empty();
 
     private Optional<String> token = Optional.empty();
@@ -44,7 +44,7 @@ final class CatalogMirror {
     private long answeredNanos;
     private volatile boolean closed;
 
-    /** @param entriesMax where the registry holds more, there is no copy */
+    /** @param entriesMax the mirror stops if a snapshot has more entries than this */
     CatalogMirror(PollingContext loops, int entriesMax, Listener listener) {
         this.loops = loops;
         this.entriesMax = entriesMax;
@@ -81,7 +81,7 @@ final class CatalogMirror {
     }
 
     private void again(RegistryException error) {
-        log.debug("the copy of all entries is not up to date: {}", error.getMessage());
+        log.debug("cannot update the catalog mirror: {}", error.getMessage());
         goOn(loops.pauseAfter(failures++), Duration.ZERO);
     }
 
@@ -89,7 +89,7 @@ final class CatalogMirror {
         closed |= !loops.after(pause, () -> read(wait));
     }
 
-    /** Tells the listener until it has taken it in: what it is told next builds on this. */
+    /** Notifies the listener and retries until it succeeds, because later changes build on this one. */
     private CompletionStage<Void> tell(List<String> added, List<String> removed) {
         CompletionStage<Void> told;
         try {
@@ -98,7 +98,7 @@ final class CatalogMirror {
             told = CompletableFuture.failedFuture(e);
         }
         return told.exceptionallyCompose(error -> {
-            log.debug("a change could not be taken into the copy and is told again", error);
+            log.debug("cannot apply a catalog change; retrying", error);
             CompletableFuture<Void> done = new CompletableFuture<>();
             boolean going = !closed
                     && loops.after(
@@ -118,7 +118,8 @@ final class CatalogMirror {
             filling.addAll(page.added());
             if (filling.size() > entriesMax) {
                 log.error(
-                        "the registry holds more than {} entries (inference.entriesMax): there is no copy of them",
+                        "stopped mirroring the catalog: the registry has more than {} "
+                                + "entries; raise inference.entriesMax",
                         entriesMax);
                 closed = true;
             } else if (!page.more()) {

@@ -3,7 +3,7 @@ package io.tagbahn.client;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Where a client counts what it does. */
+/** The live counters behind {@link CallCounters}. */
 final class ClientCounters {
 
     final LongAdder calls = new LongAdder();

@@ -29,14 +29,14 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a {@link RegistryClient}, wired together, and the order in which they end. */
+/** Wires the components of a {@link RegistryClient} together and closes them in order. */
 final class ClientRuntime implements AutoCloseable {
 
     private static final String NAME = "tagbahn-client";
-    /** Queries that wait for inference; more are refused. */
+    /** Queries that may wait for the inference thread. Further queries are rejected. */
     private static final int INFERENCES_WAITING_MAX = 1_000;
 
-    /** Longer files of kept answers are neither read nor written. */
+    /** Larger cache files are neither read nor written. */
     private static final long KEPT_FILE_BYTES_MAX = 512L << 20;
 
     private static final long IDLE_SECONDS = 10;
@@ -90,7 +90,7 @@ final class ClientRuntime implements AutoCloseable {
         }
     }
 
-    /** The composition root: the only place where the client meets the clock of the machine and chance. */
+    /** The composition root: the only place where the client gets the system clock and a random source. */
     static ClientRuntime start(RegistryClientConfig config) {
         return new ClientRuntime(config, InstantSource.system(), System::nanoTime, new Random());
     }
@@ -99,14 +99,14 @@ final class ClientRuntime implements AutoCloseable {
         return new ThriftNode(address, connection(address), connection(address));
     }
 
-    /** Connects with the first call. */
+    /** Creates a connection that opens on the first call. */
     private RpcClient connection(HostPort address) {
         return RpcClient.create(
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {
-        // A name stays a name: it is looked up with each new connection.
+        // Leave host names unresolved, so that each new connection resolves them again.
         return address.host()
                 .address()
                 .map(known -> new InetSocketAddress(known, address.port()))
@@ -119,7 +119,7 @@ final class ClientRuntime implements AutoCloseable {
                 .connectTimeout(connection.connectTimeout())
                 .reconnectDelayMin(min(connection.reconnectDelayMin(), connection.reconnectDelayMax()))
                 .reconnectDelayMax(connection.reconnectDelayMax())
-                // The guard decides what becomes of a call: it may go to another node at once.
+                // Fail fast, so that RegistryCalls can retry on another node immediately.
                 .whileDisconnected(WhileDisconnected.FAIL)
                 .callsPendingMax(connection.callsPendingMax())
                 .frameBytesMax(connection.frameBytesMax())
@@ -180,7 +180,7 @@ final class ClientRuntime implements AutoCloseable {
         return timer;
     }
 
-    /** For calls that are made one after the other until the client is closed. */
+    /** Returns the context for polling loops, which run until the client is closed. */
     PollingContext loops() {
         return new PollingContext(guard, timer, nanos, random, this::isClosed);
     }
@@ -189,7 +189,7 @@ final class ClientRuntime implements AutoCloseable {
         return ended;
     }
 
-    /** One thread for inference; refuses what is more than may wait. */
+    /** Returns the single inference thread, which rejects tasks when its queue is full. */
     Executor inference() {
         return inference;
     }
@@ -212,7 +212,7 @@ final class ClientRuntime implements AutoCloseable {
         }
     }
 
-    /** The same, with the service's own end in its place: behind that of its registrations, and a while later. */
+    /** Installs a shutdown hook that deregisters, waits for {@code drain}, stops the service and closes the client. */
     void closeOnShutdown(Duration drain, Runnable stopService) {
         ending = () -> leave(drain, stopService);
         closeOnShutdown();
@@ -228,7 +228,7 @@ final class ClientRuntime implements AutoCloseable {
             try {
                 stopService.run();
             } catch (RuntimeException e) {
-                log.warn("the service could not be stopped", e);
+                log.warn("cannot stop the service", e);
             }
             close();
         }
@@ -239,11 +239,11 @@ final class ClientRuntime implements AutoCloseable {
         try {
             Failures.await(keeper.close(timeout), timeout);
         } catch (RegistryException e) {
-            log.warn("registrations were not all deregistered, their leases will lapse: {}", e.getMessage());
+            log.warn("cannot deregister all instances; their leases will expire: {}", e.getMessage());
         }
     }
 
-    /** A second caller waits until the first is done: a JVM that ends must not end before. */
+    /** Closes the client. A second caller blocks until the first is done, so that the JVM cannot exit earlier. */
     @Override
     public synchronized void close() {
         if (closed) {
@@ -267,7 +267,7 @@ final class ClientRuntime implements AutoCloseable {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException e) {
-                log.debug("the JVM is ending: the hook finds the client closed", e);
+                log.debug("cannot remove the shutdown hook: the JVM is already shutting down", e);
             }
         }
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A task that is asked for more often than it is done: at most one of it waits for a thread, and what the thread has no
- * room for is offered again a little later. So nothing is dropped, and nothing piles up.
+ * Coalesces requests to run a task. The task is queued at most once, and is resubmitted shortly afterwards if the
+ * executor rejects it. Requests are thus never lost and never pile up.
  */
 final class CoalescingTask {
 
@@ -27,7 +27,7 @@ final class CoalescingTask {
         this.task = task;
     }
 
-    /** Has it done once after this call. */
+    /** Ensures that the task runs once after this call. */
     void ask() {
         if (waiting.compareAndSet(false, true)) {
             offer();
@@ -59,7 +59,7 @@ final class CoalescingTask {
         }
     }
 
-    /** Has nothing done any more. */
+    /** Prevents further runs. */
     void end() {
         ended = true;
     }

@@ -4,14 +4,16 @@ package io.tagbahn.client;
 import java.time.Duration;
 
 /**
- * How the connections to the nodes are made; there is one to each, shared by all calls.
+ * Settings of the connections to registry nodes. Calls to a node share one connection, and long polls share a second
+ * one. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param connectTimeout 1 ms to 1 min
- * @param reconnectDelayMin first wait before a broken connection is made again; doubles with each failure
- * @param reconnectDelayMax longest such wait, at most 1 min
- * @param callsPendingMax calls without an answer on one connection; 1..100000
- * @param frameBytesMax longest message, in or out; 1024..268435456
- * @param compact Thrift's compact protocol instead of the binary one
+ * @param connectTimeout time allowed to connect. A connection is also closed once a call has timed out and no byte has
+ *     arrived for this long, because TCP could take a quarter of an hour to give up; 1 ms to 1 min, default 1 s
+ * @param reconnectDelayMin initial delay before reconnecting; doubles with each failure; 1 ms to 1 min, default 50 ms
+ * @param reconnectDelayMax cap on that delay; {@code reconnectDelayMin} to 1 min, default 1 s
+ * @param callsPendingMax calls in flight per connection; 1 to 100,000, default 1,024
+ * @param frameBytesMax maximum size of a request or response in bytes; 1,024 to 268,435,456, default 16,384,000
+ * @param compact whether to use Thrift's compact protocol instead of the binary protocol; default false
  */
 public record ConnectionConfig(
         Duration connectTimeout,
@@ -32,7 +34,7 @@ public record ConnectionConfig(
         Ranges.check("connection.frameBytesMax", frameBytesMax, 1_024, 268_435_456);
     }
 
-    /** 1 s to connect, 50 ms to 1 s between attempts, 1024 calls pending, frames of 16384000 bytes, binary protocol. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static ConnectionConfig defaults() {
         return new ConnectionConfig(
                 Duration.ofSeconds(1), Duration.ofMillis(50), Duration.ofSeconds(1), 1_024, 16_384_000, false);

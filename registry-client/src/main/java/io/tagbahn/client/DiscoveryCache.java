@@ -24,48 +24,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last good answers, which stand in when the registry can't be asked; and where calls are answered from memory, what
- * keeps them up to date.
+ * Caches the last good result of each discovery query and serves it while the registry is unavailable. If
+ * {@code kept.refreshEvery} is set, serves all calls from the cache and refreshes it in the background.
  *
- * <p>An answer is good when it is complete. What replaces it: a complete answer, also one that there is nothing. What does
- * not: a failure; an answer that says of itself that it is incomplete and lacks instances that are kept, for
- * {@code kept.refillTime}; and, for that long after the registry could not be asked, an answer that lacks some, since a
- * registry that was started anew knows only those that have registered again. Then both together are handed out.
+ * <p>A complete result, even an empty one, replaces the cached result. A failure does not. A result that lacks cached
+ * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it is marked degraded, and
+ * after an outage, because a restarted registry knows only the instances that have registered again. Trying a dead
+ * instance is cheaper than having none to call.
  *
- * <p>Refreshes go on whatever became of the one before: on their interval, sooner after a failure, never sooner where the
- * registry is overloaded. So the load on the registry is the same whether answers are read once or a million times, while it
- * is gone, and when it comes back.
+ * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but never sooner if the registry is
+ * overloaded. The load on the registry therefore does not depend on how often results are read, whether before, during
+ * or after an outage.
+ *
+ * <p>Caffeine is not used, because a service without Jena would have to add it for one bounded map.
  */
 final class DiscoveryCache {
 
-    /** The part of an interval over which what failed is asked again once the registry is back. */
+    /** After an outage, failed queries are refreshed within this fraction of the interval. */
     private static final double SOON = 0.8;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCache.class);
 
-    /** What is known of one question. Guarded by the answers that it is part of. */
+    /** The cache entry of one query. Guarded by the cache's lock. */
     private static final class Kept<A> {
         private final LookupQuery<A> question;
-        /** The last complete answer. */
+        /** The last complete result. */
         private Optional<A> good = Optional.empty();
 
         private long goodAtNanos;
-        /** What is handed out from memory: the good answer, or both together. */
+        /** The result that is served: the last complete one, or that merged with a newer, partial one. */
         private Optional<A> shown = Optional.empty();
 
-        /** The registry's word that there is nothing. */
+        /** Present if the registry reported no instances. */
         private Optional<NoPeersAvailable> none = Optional.empty();
-        /** Whether it may be handed out from memory: the registry has been asked, and is asked again and again. */
+        /** Whether the entry is being refreshed in the background, and so may be served without a call. */
         private boolean followed;
 
-        /** Whether what is handed out is more than the registry has said. */
+        /** Whether the served result contains data that the registry has not confirmed. */
         private boolean doubted;
 
         private int failures;
-        /** Counts the refreshes that were set a time: the last of them holds. */
+        /** Sequence number of the last scheduled refresh. Earlier ones are ignored. */
         private int turn;
 
-        /** When the next one is due; absent while one is under way. */
+        /** When the next refresh is due; empty while one is in flight. */
         private OptionalLong dueAtNanos = OptionalLong.empty();
 
         private long usedAtNanos;
@@ -78,7 +80,7 @@ final class DiscoveryCache {
         }
     }
 
-    /** What a call comes to: an answer, stale or not, or an error. */
+    /** The outcome of a call: a result, possibly stale, or an error. */
     private record Outcome<A>(Optional<A> answer, Optional<RegistryException> error, boolean stale) {
         static <A> Outcome<A> of(A answer) {
             return new Outcome<>(Optional.of(answer), Optional.empty(), false);
@@ -96,7 +98,7 @@ final class DiscoveryCache {
     private final PollingContext loops;
     private final KeptConfig config;
     private final ClientCounters tally;
-    /** Least recently used first; guarded by this, as is all below. */
+    /** In least-recently-used order. Guarded by this, as are the fields below. */
     private final Map<LookupQuery<?>, Kept<?>> byQuestion = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
@@ -111,7 +113,7 @@ final class DiscoveryCache {
         this.tally = tally;
     }
 
-    /** Fails with a {@link RegistryException}, or succeeds. */
+    /** Resolves a query. The future fails only with a {@link RegistryException}. */
     <A> CompletableFuture<A> answer(LookupQuery<A> question) {
         if (config.entriesMax() == 0) {
             return asked(question);
@@ -138,7 +140,7 @@ final class DiscoveryCache {
         return loops.guard().read(question::ask);
     }
 
-    // ------------------------------------------------------------ from memory
+    // ------------------------------------------------------------ background refresh
 
     private <A> CompletableFuture<A> fromMemory(LookupQuery<A> question) {
         CompletableFuture<A> first;
@@ -195,7 +197,7 @@ final class DiscoveryCache {
         return Duration.ofNanos(Math.max(0, now - kept.goodAtNanos));
     }
 
-    /** Asks anew after a while, and again and again; a time that was set before holds no more. */
+    /** Schedules the next periodic refresh, superseding any that was scheduled before. */
     private void follow(Kept<?> kept, Duration delay) {
         int turn;
         synchronized (this) {
@@ -226,7 +228,7 @@ final class DiscoveryCache {
                 refreshed(kept, answer, error);
                 delay = next(kept, error);
             } catch (RuntimeException e) {
-                log.warn("an answer could not be kept", e); // and is asked for again all the same
+                log.warn("cannot cache a discovery result", e); // the refresh is still rescheduled
             } finally {
                 follow(kept, delay);
             }
@@ -260,13 +262,13 @@ final class DiscoveryCache {
         return Duration.ofNanos((long) (cap * (0.8 + 0.2 * loops.random().nextDouble())));
     }
 
-    /** A random part of the interval. */
+    /** Returns a random fraction of the refresh interval, between {@code from} and 1. */
     private Duration part(double from) {
         double part = from + (1 - from) * loops.random().nextDouble();
         return Duration.ofNanos((long) (config.refreshEvery().toNanos() * part));
     }
 
-    // ------------------------------------------------------------ what an answer changes
+    // ------------------------------------------------------------ applying responses
 
     private synchronized <A> Outcome<A> settled(
             LookupQuery<A> question, @Nullable A answer, @Nullable Throwable error) {
@@ -275,7 +277,8 @@ final class DiscoveryCache {
             back(now);
             return answered(kept(question), answer, now);
         }
-        RegistryException cause = Failures.of(error == null ? new IllegalStateException("no answer") : error);
+        RegistryException cause =
+                Failures.of(error == null ? new IllegalStateException("the call completed without a result") : error);
         if (cause instanceof NoPeersAvailable nothing) {
             back(now);
             return nothing(kept(question), nothing, now);
@@ -284,7 +287,7 @@ final class DiscoveryCache {
             back(now);
             Kept<?> refused = byQuestion.get(question);
             if (refused != null) {
-                refused.doubted = true; // what is handed out from memory was not confirmed
+                refused.doubted = true; // the cached result was not confirmed
             }
             return Outcome.of(cause);
         }
@@ -293,7 +296,7 @@ final class DiscoveryCache {
         kept.failures++;
         if (kept.good.isEmpty()) {
             if (kept.none.isEmpty()) {
-                forget(kept); // there is nothing to hold on to
+                forget(kept); // nothing to fall back on
             }
             return Outcome.of(cause);
         }
@@ -318,7 +321,7 @@ final class DiscoveryCache {
         refilling &= now - backAtNanos < config.refillTime().toNanos();
     }
 
-    /** What could not be asked meanwhile is asked within an interval from now, and not at once. */
+    /** Spreads the refreshes of queries that failed during the outage over the next interval. */
     private void refreshWhatFailed(long now) {
         for (Kept<?> kept : byQuestion.values()) {
             if (kept.followed && kept.failures > 0 && kept.dueAtNanos.isPresent()) {
@@ -377,10 +380,10 @@ final class DiscoveryCache {
         weigh(kept, kept.question.bytes(answer));
     }
 
-    // ------------------------------------------------------------ room
+    // ------------------------------------------------------------ eviction
 
-    /** What is known of a question, of which this was the last use. */
-    @SuppressWarnings("unchecked") // a question's answers are of its own type
+    /** Returns the entry of a query, creating it if needed, and marks it most recently used. */
+    @SuppressWarnings("unchecked") // an entry has the result type of its query
     private <A> Kept<A> kept(LookupQuery<A> question) {
         Kept<A> known = (Kept<A>) byQuestion.get(question);
         if (known != null) {
@@ -409,7 +412,7 @@ final class DiscoveryCache {
 
     private void weigh(Kept<?> kept, long newBytes) {
         if (newBytes > config.bytesMax()) {
-            evict(kept); // all others would go for it, in vain
+            evict(kept); // it would evict everything else and still not fit
         } else if (!kept.evicted) {
             bytes += newBytes - kept.bytes;
             kept.bytes = newBytes;
@@ -436,17 +439,17 @@ final class DiscoveryCache {
         return bytes;
     }
 
-    // ------------------------------------------------------------ for the file
+    // ------------------------------------------------------------ persistence
 
-    /** A good answer, and when the registry gave it. */
+    /** A complete result and its age. */
     record Good<A>(LookupQuery<A> question, A answer, Duration age) {}
 
-    /** Grows with each change of a good answer. */
+    /** Increases whenever a complete result changes. */
     synchronized long version() {
         return version;
     }
 
-    /** All good answers, that used longest ago first. */
+    /** Returns all complete results, least recently used first. */
     synchronized List<Good<?>> good() {
         long now = loops.nanos().getAsLong();
         List<Good<?>> good = new ArrayList<>();
@@ -458,7 +461,7 @@ final class DiscoveryCache {
         kept.good.ifPresent(answer -> good.add(new Good<>(kept.question, answer, age(kept, now))));
     }
 
-    /** Takes in answers of an earlier process: they stand in until the registry has been asked. */
+    /** Loads results saved by an earlier process. They serve as fallbacks until the registry responds. */
     synchronized void restore(List<Good<?>> good) {
         long now = loops.nanos().getAsLong();
         good.forEach(each -> restore(each, now));

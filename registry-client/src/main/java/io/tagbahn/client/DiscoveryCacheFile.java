@@ -18,10 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which answers outlive the process: a mark, the version of the form, a checksum of what follows, the answers.
+ * Persists cached discovery results across restarts. Layout: magic number, format version, CRC-32C of the body, body
+ * ({@link ThriftCacheCodec}).
  *
- * <p>It is replaced as a whole. One that can't be read, is damaged, or is of another version is as good as none: that is
- * logged, and it is overwritten in time.
+ * <p>The file is replaced atomically. A file that is unreadable, corrupt or of another version is logged, ignored and
+ * later overwritten.
  */
 final class DiscoveryCacheFile {
 
@@ -34,7 +35,7 @@ final class DiscoveryCacheFile {
     private final long bytesMax;
     private final InstantSource clock;
 
-    /** @param bytesMax longest file that is read or written */
+    /** @param bytesMax maximum file size for reading and writing */
     DiscoveryCacheFile(Path path, long bytesMax, InstantSource clock) {
         this.path = path;
         this.bytesMax = bytesMax;
@@ -47,34 +48,34 @@ final class DiscoveryCacheFile {
                 return List.of();
             }
             if (Files.size(path) > bytesMax) {
-                throw new IOException(Files.size(path) + " bytes are more than " + bytesMax);
+                throw new IOException("file size must be at most " + bytesMax + " bytes, got " + Files.size(path));
             }
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
             if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MARK) {
-                throw new IOException("it holds something else");
+                throw new IOException("not a discovery cache file");
             }
             int version = bytes.getInt();
             if (version != VERSION) {
-                throw new IOException("version " + version + " is not " + VERSION);
+                throw new IOException("unsupported format version " + version + ", expected " + VERSION);
             }
             long sum = bytes.getLong();
             if (sum != sum(bytes.duplicate())) {
-                throw new IOException("its checksum is wrong");
+                throw new IOException("checksum mismatch");
             }
             DataInputStream in =
                     new DataInputStream(new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining()));
             return ThriftCacheCodec.fromBytes(in, clock.millis());
         } catch (IOException e) {
-            log.warn("the kept answers in {} are not used: {}", path, e.getMessage());
+            log.warn("ignoring discovery cache file {}: {}", path, e.getMessage());
             return List.of();
         }
     }
 
-    /** Replaces the file; where that fails, it stays as it was. */
+    /** Replaces the file. On failure, the old file is unchanged. */
     void write(List<Good<?>> answers) throws IOException {
         byte[] body = ThriftCacheCodec.toBytes(answers, clock.millis());
         if (body.length + (long) HEAD_BYTES > bytesMax) {
-            throw new IOException(body.length + " bytes are more than " + bytesMax);
+            throw new IOException("cached results take " + body.length + " bytes; the file size limit is " + bytesMax);
         }
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
                 .putInt(MARK)

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What writes kept answers to their file, every few seconds where they have changed, on a thread that is there meanwhile. */
+/** Saves the discovery cache to its file every few seconds if it has changed. The writer thread exits when idle. */
 final class DiscoveryCacheWriter {
 
     private static final Duration EVERY = Duration.ofSeconds(5);
@@ -22,19 +22,19 @@ final class DiscoveryCacheWriter {
     private final DiscoveryCacheFile file;
     private final Scheduler timer;
     private final ThreadPoolExecutor thread;
-    private boolean failing; // one save at a time touches these
+    private boolean failing; // accessed by one save at a time
     private long saved;
 
     DiscoveryCacheWriter(DiscoveryCache answers, DiscoveryCacheFile file, Scheduler timer, String threadName) {
         this.answers = answers;
         this.file = file;
         this.timer = timer;
-        // A save that would begin while another one runs is left to the next time.
+        // No queue: a save that would overlap a running one is skipped.
         this.thread =
                 new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.daemon(threadName));
     }
 
-    /** Takes in what an earlier process has left, and saves from now on. */
+    /** Restores the cache from the file and starts saving periodically. */
     void start() {
         answers.restore(file.read());
         saved = answers.version();
@@ -55,7 +55,7 @@ final class DiscoveryCacheWriter {
                 thread.execute(this::save);
             }
         } catch (RejectedExecutionException e) {
-            log.debug("the save before is not through, or the client is closed", e);
+            log.debug("skipping save: the previous one is still running or the client is closed", e);
         }
         again();
     }
@@ -76,12 +76,12 @@ final class DiscoveryCacheWriter {
         } catch (IOException e) {
             if (!failing) {
                 failing = true;
-                log.warn("answers could not be written to their file: {}", e.toString());
+                log.warn("cannot write the discovery cache file: {}", e.toString());
             }
         }
     }
 
-    /** Saves what has not been saved. */
+    /** Saves any unsaved changes. */
     void close() {
         thread.shutdown();
         save();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** All entries of the registry, fetched page by page. */
+/** Fetches all entries of the registry, page by page. */
 final class EntryPages {
 
     private final RegistryCalls guard;
@@ -27,7 +27,7 @@ final class EntryPages {
         this.deadline = deadline;
     }
 
-    /** The entries as one page; the whole fails with the first call that fails. */
+    /** Returns all entries as one page. Fails as soon as one call fails. */
     static CompletableFuture<NamesPage> fetch(
             RegistryCalls guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
         return new EntryPages(guard, prefix, entriesMax, deadline).from(Optional.empty());
@@ -42,15 +42,15 @@ final class EntryPages {
                     names.addAll(page.names());
                     degraded |= page.degraded();
                     if (names.size() > entriesMax) {
-                        return CompletableFuture.failedFuture(
-                                new RegistryFault("the registry lists more than " + entriesMax + " entries"));
+                        return CompletableFuture.failedFuture(new RegistryFault(
+                                "the registry lists more than " + entriesMax + " entries; raise inference.entriesMax"));
                     }
                     if (page.nextCursor().isEmpty()) {
                         return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), degraded));
                     }
                     if (page.nextCursor().equals(cursor)) {
                         return CompletableFuture.failedFuture(
-                                new RegistryFault("the registry names a next page that is the same again"));
+                                new RegistryFault("the registry returned the same page cursor twice"));
                     }
                     return from(page.nextCursor());
                 });

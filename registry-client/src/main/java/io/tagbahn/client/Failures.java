@@ -15,19 +15,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What went wrong, freed from the wrappings that stages and futures put around it. */
+/** Unwraps the failures of futures into {@link RegistryException}s. */
 final class Failures {
 
-    /** A call completes by its deadline; this much later something is broken, and a blocked caller is let go. */
+    /** Calls complete by their deadline. If one is this much later, something is broken and the caller is released. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private Failures() {}
 
-    /** The failure in the caller's terms; what is no {@link RegistryException} is a fault of the library. */
+    /** Converts a failure to a {@link RegistryException}. Unexpected exceptions are reported as client faults. */
     static RegistryException of(Throwable error) {
         Throwable cause = Futures.cause(error);
         if (cause instanceof RejectedExecutionException) {
-            return new Overloaded("more queries wait for inference than may", Signal.RETRY_AFTER, Optional.empty());
+            return new Overloaded(
+                    "the client's inference queue is full; retry later", Signal.RETRY_AFTER, Optional.empty());
         }
         return cause instanceof RegistryException known
                 ? known
@@ -35,9 +36,10 @@ final class Failures {
     }
 
     /**
-     * Waits for an answer.
+     * Waits for a result.
      *
-     * @throws RegistryException the call's own; OutcomeUnknown where the thread is interrupted (it stays so)
+     * @throws RegistryException the call's failure, or {@link OutcomeUnknown} on timeout or interruption (the interrupt
+     *     flag stays set)
      */
     static <T> T await(CompletableFuture<T> answer, Duration deadline) {
         try {
@@ -45,10 +47,10 @@ final class Failures {
         } catch (ExecutionException e) {
             throw of(e);
         } catch (TimeoutException e) {
-            throw new OutcomeUnknown("no answer within " + deadline.toMillis() + " ms", e);
+            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknown("interrupted before an answer came", e);
+            throw new OutcomeUnknown("interrupted while waiting for a response", e);
         }
     }
 }

@@ -4,8 +4,8 @@ package io.tagbahn.client;
 import java.time.InstantSource;
 
 /**
- * The numbers that order a client's registrations: milliseconds of its clock, or one above the last where the clock has
- * not moved on or went back.
+ * Issues the strictly increasing generations that order a client's registrations: the clock in milliseconds, or the
+ * previous generation plus one if the clock has not advanced.
  */
 final class Generations {
 
@@ -21,7 +21,7 @@ final class Generations {
         return last;
     }
 
-    /** Makes the next number higher than one that the registry knows. */
+    /** Ensures that the next generation is greater than {@code known}. */
     synchronized void raise(long known) {
         last = Math.max(last, known);
     }

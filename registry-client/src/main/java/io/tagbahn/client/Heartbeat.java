@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The beat that renews all leases of a client, in one call at the shortest interval that any of them was granted.
+ * Renews all leases of a client together, at the shortest heartbeat interval granted to any of them.
  *
- * <p>Each pause is drawn anew from the last fifth before the interval's end, so that clients that began together drift
- * apart; after a failure, from the first half. Owned by the timer's thread.
+ * <p>Each delay is a random 80 to 100% of the interval, so that clients that started together drift apart. After a
+ * failure it is 0 to 50%. Confined to the timer thread.
  */
 final class Heartbeat {
 
-    /** Leases in one call; more take further calls at the same time. */
+    /** Leases per call. Further leases go in parallel calls. */
     static final int LEASES_PER_CALL_MAX = 1_000;
 
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
@@ -62,9 +62,9 @@ final class Heartbeat {
         this.keeper = keeper;
     }
 
-    /** A lease was granted: beat within its interval, also where the present pause is longer. */
+    /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
     void soon(LeaseGrant grant) {
-        if (callsOut == 0) { // otherwise the end of the beat sees to it
+        if (callsOut == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(part(interval(grant), 0.5, 1.0));
         }
     }
@@ -114,7 +114,7 @@ final class Heartbeat {
                     ended();
                 });
             } catch (RejectedExecutionException e) {
-                log.debug("closed while a heartbeat was on its way", e);
+                log.debug("client closed while a heartbeat was in flight", e);
             }
         });
     }
@@ -137,11 +137,11 @@ final class Heartbeat {
         failed = true;
         if (!failing) {
             failing = true;
-            log.warn("heartbeats fail: {}", reason);
+            log.warn("heartbeats are failing: {}", reason);
         }
     }
 
-    /** When the last call of a beat has been answered, the next beat is due. */
+    /** Schedules the next heartbeat once the last call of this one has completed. */
     private void ended() {
         callsOut--;
         if (callsOut > 0) {
@@ -149,7 +149,7 @@ final class Heartbeat {
         }
         if (!failed && failing) {
             failing = false;
-            log.info("heartbeats succeed again");
+            log.info("heartbeats have recovered");
         }
         Optional<Duration> interval = Optional.empty();
         for (LeaseState lease : keeper.leases()) {

@@ -4,14 +4,15 @@ package io.tagbahn.client;
 import java.time.Duration;
 
 /**
- * How a client infers by itself.
+ * Limits of client-side inference ({@link SemanticIndex}) and of {@link RegistryClient#allNames}. A value outside its
+ * range causes an {@link IllegalArgumentException}.
  *
- * @param tagsMaxAge how long fetched entries are used again; 0 fetches them for each query, as the thesis does; at most
- *     24 h
- * @param entriesMax most entries that are fetched; 1..100000000
- * @param tagsPerCallMax matching tags that one call asks the hosts of; 1..1000000
- * @param callTimeout deadline of one of its calls, which carry up to 16 MB; 1 ms to 10 min
- * @param timeout deadline of a query, all its calls and the inference together; 1 ms to 1 h
+ * @param tagsMaxAge how long fetched entries are reused; 0 to 24 h, default 0, which fetches them for every query, as
+ *     the thesis does
+ * @param entriesMax maximum number of entries to fetch; 1 to 100,000,000, default 1,000,000
+ * @param tagsPerCallMax matching tags whose instances are looked up in one call; 1 to 1,000,000, default 10,000
+ * @param callTimeout deadline of each call, which may carry up to 16 MB; 1 ms to 10 min, default 5 s
+ * @param timeout deadline of a whole query, including all calls and the inference; 1 ms to 1 h, default 30 s
  */
 public record InferenceConfig(
         Duration tagsMaxAge, int entriesMax, int tagsPerCallMax, Duration callTimeout, Duration timeout) {
@@ -24,7 +25,7 @@ public record InferenceConfig(
         Ranges.check("inference.timeout", timeout, Duration.ofMillis(1), Duration.ofHours(1));
     }
 
-    /** Entries fetched afresh for each query, at most a million of them; 10000 tags a call; 5 s for a call, 30 s in all. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static InferenceConfig defaults() {
         return new InferenceConfig(Duration.ZERO, 1_000_000, 10_000, Duration.ofSeconds(5), Duration.ofSeconds(30));
     }

@@ -6,16 +6,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How answers of discovery are kept for when the registry can't be asked, or isn't.
+ * Settings of the discovery cache ("kept" means cached). The client caches the last complete result of each query and
+ * serves it, marked stale, while the registry is unavailable. A value outside its range causes an
+ * {@link IllegalArgumentException}.
  *
- * @param refreshEvery 0: each call asks the registry. Otherwise calls are answered from memory, and what is being asked for
- *     is asked anew in the background at this interval, however often it is asked for; 10 ms to 1 h
- * @param idleAfter what was not asked for during this time is no longer asked anew; 1 s to 24 h
- * @param refillTime how long after the registry could not be asked its answers are taken to lack instances that have
- *     not been registered again; 0 to 1 h
- * @param entriesMax answers that are kept, 0 (none) to 1000000; past it, those go of which the last use is longest ago
- * @param bytesMax about as much memory do they take; 0 to 2^31
- * @param file where they outlive the process
+ * @param refreshEvery if 0 (the default), every call goes to the registry and the cache is only a fallback. Otherwise
+ *     calls are served from the cache, and each query is refreshed in the background at this interval, however often it
+ *     is used; 0, or 10 ms to 1 h
+ * @param idleAfter a query that is unused for this long is no longer refreshed; 1 s to 24 h, default 10 min
+ * @param refillTime grace period after an outage, during which cached instances missing from a response are retained
+ *     because they may not have registered again yet; 0 to 1 h, default 30 s
+ * @param entriesMax maximum number of cached results; the least recently used are evicted; 0 (no cache) to 1,000,000,
+ *     default 1,000
+ * @param bytesMax approximate memory limit in bytes; 0 to 2 GiB, default 64 MiB
+ * @param file file that persists the cache across restarts; none by default
  */
 public record KeptConfig(
         Duration refreshEvery,
@@ -37,18 +41,18 @@ public record KeptConfig(
         Ranges.check("kept.bytesMax", bytesMax, 0, 1L << 31);
     }
 
-    /** Each call asks; 1000 answers or 64 MB are kept, in memory only; answers are incomplete for 30 s after an outage. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static KeptConfig defaults() {
         return new KeptConfig(
                 Duration.ZERO, Duration.ofMinutes(10), Duration.ofSeconds(30), 1_000, 64L << 20, Optional.empty());
     }
 
-    /** Nothing is kept: where the registry can't be asked, calls fail. */
+    /** Returns a copy with caching disabled, so that calls fail while the registry is unavailable. */
     public KeptConfig none() {
         return new KeptConfig(Duration.ZERO, idleAfter, refillTime, 0, bytesMax, Optional.empty());
     }
 
-    /** Calls are answered from memory, which is brought up to date at this interval. */
+    /** Returns a copy that serves calls from the cache and refreshes it at this interval. */
     public KeptConfig withRefreshEvery(Duration newEvery) {
         return new KeptConfig(newEvery, idleAfter, refillTime, entriesMax, bytesMax, file);
     }
@@ -65,7 +69,10 @@ public record KeptConfig(
         return new KeptConfig(refreshEvery, idleAfter, refillTime, newEntries, newBytes, file);
     }
 
-    /** Kept in this file as well, which is written anew every few seconds and read by {@link RegistryClient#connect}. */
+    /**
+     * Returns a copy that persists the cache in this file. Changes are saved every few seconds, and
+     * {@link RegistryClient#connect} loads the file.
+     */
     public KeptConfig withFile(Path newFile) {
         return new KeptConfig(refreshEvery, idleAfter, refillTime, entriesMax, bytesMax, Optional.of(newFile));
     }

@@ -9,28 +9,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * A node that calls may go to, with what is known of its load and health.
+ * A registry node with its observed load and health.
  *
- * <p>One that fails is ejected: calls go to others, for a time that doubles with each failure after it. Then a single call
- * probes it. A probe that succeeds brings it back, one that fails ejects it for longer, and one of which nothing is heard
- * gives its slot back after a while.
+ * <p>A failed node is ejected: calls go to other nodes for a time that doubles with each further failure. Then a single
+ * real call probes it. Success restores the node, and failure ejects it for longer. A probe that never reports back
+ * releases its slot after a timeout.
  */
 final class KnownNode {
 
-    /** Latencies are forgotten over about this long, so that a node that was slow once is tried again. */
+    /** Decay time of the latency average, so that a node that was slow once is tried again. */
     private static final Duration LATENCY_DECAY = Duration.ofSeconds(2);
 
-    /** Differences between latencies below this are chance: then the calls pending decide alone. */
+    /** Latencies below this are treated as equal, so that only the number of pending calls decides. */
     private static final double LATENCY_FLOOR_NANOS = 1e6;
 
-    /** Whether calls should go there. */
+    /** The node's eligibility for calls. */
     enum Health {
         FINE,
-        /** Was ejected, and may be tried by one call. */
+        /** The ejection time is over, and one call may probe the node. */
         PROBE_DUE,
         /** Ejected, or being probed. */
         EJECTED,
-        /** Has said that it is busy. */
+        /** The node reported overload. */
         BUSY
     }
 
@@ -62,7 +62,7 @@ final class KnownNode {
         return node;
     }
 
-    /** How far away it is, {@link io.tagbahn.model.Locality#distanceTo}. */
+    /** Returns the distance from this client; see {@link io.tagbahn.model.Locality#distanceTo}. */
     int distance() {
         return distance;
     }
@@ -79,7 +79,7 @@ final class KnownNode {
         return pickedAtTurn;
     }
 
-    /** What a further call costs there: the time that an answer takes, for each call that is pending and this one. */
+    /** Returns the cost of one more call: the latency times the number of pending calls, including the new one. */
     double cost(long nowNanos) {
         double nanos = latency.map(known -> known.now(nowNanos, LATENCY_DECAY)).orElse(0.0);
         return Math.max(nanos, LATENCY_FLOOR_NANOS) * (pending.get() + 1);
@@ -94,7 +94,7 @@ final class KnownNode {
         return busy ? Health.BUSY : Health.FINE;
     }
 
-    /** Takes the one slot for a probe, where it is due. */
+    /** Acquires the single probe slot if a probe is due. */
     synchronized boolean tryProbe(long nowNanos, Duration lapsesAfter) {
         if (health(nowNanos) != Health.PROBE_DUE) {
             return false;
@@ -115,7 +115,7 @@ final class KnownNode {
         }
     }
 
-    /** No further calls will be made there: closes it once those that are pending have ended. */
+    /** Removes the node from use and closes it once its pending calls have ended. */
     void retire() {
         retired = true;
         if (pending.get() == 0) {
@@ -123,7 +123,7 @@ final class KnownNode {
         }
     }
 
-    /** It has answered, whatever the answer. */
+    /** Records a response of any kind, and its latency. */
     void answered(long begunNanos, long nowNanos) {
         synchronized (this) {
             latency = Optional.of(latency.map(known -> known.with(nowNanos - begunNanos, nowNanos, LATENCY_DECAY))
@@ -132,9 +132,9 @@ final class KnownNode {
         alive(begunNanos, nowNanos);
     }
 
-    /** It is there; how long that took to say says nothing. */
+    /** Records that the node is alive, without a latency sample. */
     synchronized void alive(long begunNanos, long nowNanos) {
-        // What was sent before the ejection and answered since shows nothing new.
+        // A call sent before the ejection is no evidence of recovery.
         if (ejected && begunNanos - ejectedAtNanos >= 0) {
             ejected = false;
             probing = false;
@@ -142,7 +142,7 @@ final class KnownNode {
         }
     }
 
-    /** Rejects calls, and has to be spared for this long. */
+    /** Records that the node is shedding load and should be avoided for this long. */
     synchronized void busy(long nowNanos, Duration time) {
         long until = nowNanos + time.toNanos();
         if (!busy || until - busyUntilNanos > 0) {
@@ -152,9 +152,9 @@ final class KnownNode {
     }
 
     /**
-     * Ejects it, unless that was done after this call had begun.
+     * Ejects the node, unless it was already ejected after this call began.
      *
-     * @return whether it was ejected by this
+     * @return whether this call ejected it
      */
     synchronized boolean eject(long begunNanos, long nowNanos, Backoff times, RandomGenerator random) {
         if (ejected && begunNanos - ejectedAtNanos < 0) {
@@ -163,13 +163,13 @@ final class KnownNode {
         if (!ejected
                 && ejectionsInARow > 0
                 && nowNanos - backAtNanos >= times.max().toNanos()) {
-            ejectionsInARow = 0; // it has done well for long enough
+            ejectionsInARow = 0; // healthy for long enough to reset the backoff
         }
         long nanos = times.bound(ejectionsInARow++).toNanos();
         ejected = true;
         probing = false;
         ejectedAtNanos = nowNanos;
-        // Not all clients come back at the same moment.
+        // Jitter, so that clients do not all return at once.
         ejectedUntilNanos = nowNanos + nanos - (nanos < 5 ? 0 : random.nextLong(nanos / 5));
         return true;
     }

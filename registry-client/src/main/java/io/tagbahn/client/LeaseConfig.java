@@ -4,14 +4,14 @@ package io.tagbahn.client;
 import java.time.Duration;
 
 /**
- * How registrations are made and kept.
+ * Settings of registrations and their leases. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param duration lease that is asked for; 1 s to 24 h (the registry may clamp it further)
- * @param reregisterSpread registrations that the registry has lost are made again after a random share, up to this one,
- *     of the heartbeat interval, so that not all clients come at once; 0..1
- * @param closeTimeout how long closing waits until the registry knows; 0 to 10 min
- * @param registrationsMax registrations that one client keeps at a time; 1..100000
- * @param tagsPerCallMax tags in one call; a longer list is sent in parts; 1..1000000
+ * @param duration requested lease duration, which the registry may clamp; 1 s to 24 h, default 30 s
+ * @param reregisterSpread registrations that the registry has lost are sent again after a random delay of up to this
+ *     fraction of the heartbeat interval, so that clients do not all return at once; 0 to 1, default 0.8
+ * @param closeTimeout how long closing waits for the registry to confirm deregistration; 0 to 10 min, default 2 s
+ * @param registrationsMax maximum number of active registrations per client; 1 to 100,000, default 10,000
+ * @param tagsPerCallMax tags per call; longer lists are sent in several calls; 1 to 1,000,000, default 10,000
  */
 public record LeaseConfig(
         Duration duration, double reregisterSpread, Duration closeTimeout, int registrationsMax, int tagsPerCallMax) {
@@ -24,7 +24,7 @@ public record LeaseConfig(
         Ranges.check("lease.tagsPerCallMax", tagsPerCallMax, 1, 1_000_000);
     }
 
-    /** 30 s, spread over four fifths of the heartbeat interval, 2 s for closing, 10000 registrations and tags a call. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static LeaseConfig defaults() {
         return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000);
     }

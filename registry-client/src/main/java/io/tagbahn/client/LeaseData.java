@@ -5,7 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.Tag;
 import java.util.List;
 
-/** What is registered: an instance, its tags, and the generation that orders this against what was registered before. */
+/** The content of a registration: an instance, its tags, and the generation that orders it after earlier versions. */
 record LeaseData(Instance instance, List<Tag> tags, long generation) {
 
     LeaseData {

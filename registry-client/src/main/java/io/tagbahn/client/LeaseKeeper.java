@@ -37,23 +37,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What keeps a client's registrations: registers them, registers them again where the registry lost them, deregisters
- * them. The {@link Heartbeat} tells it what was lost.
+ * Maintains a client's registrations: registers them, registers them again when the {@link Heartbeat} reports them
+ * lost, and deregisters them.
  *
- * <p>One thread, the timer's, owns all state. Of one registration at most one registering call is on its way; it always
- * carries the newest data, and where newer ones came meanwhile they follow at once.
+ * <p>All state is confined to the timer thread. Each registration has at most one register call in flight. That call
+ * carries the newest data, and updates made in the meantime are sent as soon as it completes.
  */
 final class LeaseKeeper {
 
-    /** Deregistrations on their way at one time while closing. */
+    /** Concurrent deregistrations during close. */
     static final int DEREGISTERING_MAX = 256;
 
     private static final int RAISES_MAX = 3;
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
-    /** Bound of the wait before a registration is tried again, where no heartbeat interval is known yet. */
+    /** Maximum retry delay of a registration whose heartbeat interval is not known yet. */
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
-    /** Over which lost leases are registered again: at least, and for each one that the client keeps. */
+    /** Window over which lost leases are registered again: its minimum, and its length per registration. */
     private static final Duration SPREAD_MIN = Duration.ofSeconds(1);
 
     private static final Duration SPREAD_PER_LEASE = Duration.ofMillis(50);
@@ -68,7 +68,7 @@ final class LeaseKeeper {
     private final Generations generations;
     private final LongSupplier nanos;
     private final RandomGenerator random;
-    /** The registrations that have not ended; added by any thread, else touched by the timer's only. */
+    /** Active registrations. Any thread may add one; their state is confined to the timer thread. */
     private final Map<InstanceId, LeaseState> leases = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
@@ -92,9 +92,9 @@ final class LeaseKeeper {
     }
 
     /**
-     * Begins to keep a registration; {@link Registration#firstAnswer} tells how that went.
+     * Starts maintaining a registration. The first attempt completes a future of the returned handle.
      *
-     * @throws IllegalStateException where the client keeps this instance already, or too many
+     * @throws IllegalStateException if this client has already registered the instance, or has too many registrations
      */
     Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
         Registration handle = new Registration(this, listener, new LeaseData(instance, tags, generations.next()));
@@ -106,11 +106,12 @@ final class LeaseKeeper {
             }
             int max = config.lease().registrationsMax();
             if (leases.size() >= max) {
-                throw new IllegalStateException(max + " registrations are kept already (lease.registrationsMax)");
+                throw new IllegalStateException("this client already has " + max
+                        + " registrations; close some or raise lease.registrationsMax");
             }
             if (leases.putIfAbsent(instance.id(), lease) != null) {
                 throw new IllegalStateException(
-                        "this client keeps " + instance.id() + " registered already: update it");
+                        instance.id() + " is already registered by this client; update its registration instead");
             }
         }
         post(() -> send(lease));
@@ -140,7 +141,7 @@ final class LeaseKeeper {
             if (!lease.await(wanted.generation(), answer)) {
                 answer.completeExceptionally(new Overloaded(
                         LeaseState.UPDATES_WAITING_MAX + " updates of "
-                                + wanted.instance().id() + " wait already",
+                                + wanted.instance().id() + " are already pending; retry later",
                         Signal.RETRY_AFTER,
                         Optional.of(RETRY_MIN)));
                 return;
@@ -155,7 +156,7 @@ final class LeaseKeeper {
         return answer;
     }
 
-    /** Ends a registration; of one that has ended already, done. */
+    /** Ends a registration. Succeeds immediately if it has already ended. */
     CompletableFuture<Void> deregister(LeaseState lease, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean posted = post(() -> end(lease, timeout).whenComplete((nothing, error) -> {
@@ -166,26 +167,31 @@ final class LeaseKeeper {
             }
         }));
         if (!posted) {
-            done.complete(null); // closing the client has ended it
+            done.complete(null); // closing the client already ended it
         }
         return done;
     }
 
     /**
-     * Ends a registration that was not granted in time. The instance may be kept anew at once; the registry is told in the
-     * background, because the registration may have got through after all.
+     * Abandons a registration that was not granted in time. The instance can be registered again immediately. It is
+     * deregistered in the background, because the request may have reached the registry after all.
      */
     void abandon(LeaseState lease) {
         leases.remove(lease.handle.id(), lease);
         CompletionStage<Void> told = deregister(lease, closeTimeout());
         told.whenComplete((nothing, error) -> {
             if (error != null) {
-                log.debug("{} was given up, and may be registered until its lease lapses", lease.handle.id(), error);
+                log.debug(
+                        "abandoned the registration of {}; it may remain until its lease expires",
+                        lease.handle.id(),
+                        error);
             }
         });
     }
 
-    /** Ends all registrations; completes when each has been answered or has failed, within about the timeout. */
+    /**
+     * Ends all registrations. Completes when every deregistration has succeeded or failed, within about the timeout.
+     */
     CompletableFuture<Void> close(Duration timeout) {
         synchronized (leases) {
             closed = true;
@@ -213,7 +219,7 @@ final class LeaseKeeper {
                     .whenComplete((nothing, error) -> post(() -> {
                         if (error != null) {
                             log.warn(
-                                    "{} could not be deregistered, its lease will lapse: {}",
+                                    "cannot deregister {}; its lease will expire: {}",
                                     lease.wanted.instance().id().value(),
                                     Futures.cause(error).getMessage());
                         }
@@ -231,7 +237,7 @@ final class LeaseKeeper {
             return CompletableFuture.completedFuture(null);
         }
         finish(lease, RegistrationState.CLOSED, new Unreachable("the registration was closed"));
-        // The highest generation that was sent: what is still on its way is then too old to bring the instance back.
+        // Use the highest generation sent, so that a request still in flight cannot resurrect the instance.
         return lease.generationSent == 0
                 ? CompletableFuture.completedFuture(null)
                 : calls.deregister(new LeaseRef(lease.wanted.instance().id(), lease.generationSent), timeout);
@@ -277,12 +283,12 @@ final class LeaseKeeper {
         lease.handle.firstGrant().complete(grant);
         if (before == RegistrationState.REGISTERING) {
             log.info(
-                    "{} registered under {} tags",
+                    "registered {} with {} tags",
                     sent.instance().id().value(),
                     sent.tags().size());
             callbacks.tell(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST) {
-            log.info("{} registered again", sent.instance().id().value());
+            log.info("registered {} again", sent.instance().id().value());
             callbacks.tell(() -> lease.listener.onReregistered(lease.handle));
         }
         if (lease.wanted.generation() > sent.generation()) {
@@ -306,8 +312,8 @@ final class LeaseKeeper {
 
     private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {
         boolean newerWaits = lease.wanted.generation() > Math.max(sent.generation(), stale.current());
-        // A process that starts is newer than what is there, whatever the clocks say. What has been registered before
-        // gives way to a higher number, but not to an equal one: that is its own echo, or its own deregistration.
+        // A starting process supersedes any existing registration, whatever the clocks say. An established registration
+        // yields to a higher generation, but not to an equal one, which is its own retry or its own deregistration.
         boolean ours = lease.accepted.isEmpty() || stale.current() <= lease.generationSent;
         if (newerWaits) {
             send(lease);
@@ -332,9 +338,9 @@ final class LeaseKeeper {
             refuse(lease, error);
         } else if (sent.instance().equals(lease.accepted.get().instance())
                 && sent.tags().equals(lease.accepted.get().tags())) {
-            tryAgainLater(lease, sent, error); // the registry has taken these very data before
+            tryAgainLater(lease, sent, error); // the registry has accepted the same data before
         } else {
-            // Restored with a call: where the data went in parts, the first ones may be in force.
+            // Roll back with a call: if the tags were sent in parts, the first parts may have been applied.
             lease.wanted = lease.accepted.get().withGeneration(generations.next());
             lease.show();
             send(lease);
@@ -350,10 +356,7 @@ final class LeaseKeeper {
         long boundNanos = Math.min(max.toNanos(), RETRY_MIN.toNanos() << Math.min(lease.failures, 20));
         Duration delay = retryAfter(error).plusNanos(random.nextLong(boundNanos + 1));
         if (lease.failures++ == 0) {
-            log.warn(
-                    "{} could not be registered, will try again: {}",
-                    sent.instance().id().value(),
-                    error.getMessage());
+            log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
         }
         retryAfter(lease, delay);
     }
@@ -363,7 +366,7 @@ final class LeaseKeeper {
         try {
             lease.retry = Optional.of(timer.after(delay, () -> send(lease)));
         } catch (RejectedExecutionException e) {
-            log.debug("closed while {} waited to be registered", lease.handle.id(), e);
+            log.debug("client closed while {} was waiting to register", lease.handle.id(), e);
         }
     }
 
@@ -375,7 +378,10 @@ final class LeaseKeeper {
     }
 
     private void refuse(LeaseState lease, RegistryException error) {
-        log.warn("{} was refused: {}", lease.wanted.instance().id().value(), error.getMessage());
+        log.warn(
+                "registration of {} was rejected: {}",
+                lease.wanted.instance().id().value(),
+                error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
         callbacks.tell(() -> lease.listener.onRefused(lease.handle, error));
     }
@@ -401,17 +407,17 @@ final class LeaseKeeper {
     private static RegistryException ended(LeaseState lease) {
         return lease.state == RegistrationState.SUPERSEDED
                 ? new StaleGeneration(
-                        "another process has registered " + lease.handle.id() + " later", lease.generationSent + 1)
+                        lease.handle.id() + " was superseded by another process", lease.generationSent + 1)
                 : new Unreachable("the registration has ended: " + lease.state);
     }
 
-    // ------------------------------------------------------------ what the heartbeat tells
+    // ------------------------------------------------------------ heartbeat results
 
     Collection<LeaseState> leases() {
         return leases.values();
     }
 
-    /** A lease was renewed by a call sent at this time. */
+    /** Records that a call sent at the given time renewed a lease. */
     void renewed(LeaseRef ref, long sentAtNanos) {
         LeaseState lease = meant(ref);
         if (lease == null || !lease.known) {
@@ -425,7 +431,7 @@ final class LeaseKeeper {
         }
     }
 
-    /** The registry does not know a lease: register it again, not at the same moment as all others. */
+    /** Registers a lease that the registry does not know again, after a random delay. */
     void unknown(LeaseRef ref) {
         LeaseState lease = meant(ref);
         if (lease == null || !lease.known) {
@@ -438,7 +444,10 @@ final class LeaseKeeper {
         }
     }
 
-    /** The wait for a heartbeat has spread clients already, and is taken off; not so the leases of one client. */
+    /**
+     * Returns the window for that delay. The wait for the heartbeat has already spread clients apart and is subtracted.
+     * It has not spread the leases of one client, so the window grows with their number.
+     */
     private double spreadNanos(LeaseState lease) {
         long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
         long leftNanos = Math.max(0, intervalNanos - lease.unaskedNanos) + SPREAD_MIN.toNanos();
@@ -446,30 +455,28 @@ final class LeaseKeeper {
                 Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos()));
     }
 
-    /** The registry knows a newer registration than that of this lease, unless that one is our own. */
+    /** Ends a registration for which the registry has a newer generation, unless this client sent that generation. */
     void superseded(LeaseRef ref) {
         LeaseState lease = meant(ref);
         if (lease != null && ref.generation() == lease.generationSent) {
             superseded(
                     lease,
-                    new StaleGeneration(
-                            "another process has registered " + ref.instanceId() + " later", ref.generation() + 1));
+                    new StaleGeneration(ref.instanceId() + " was superseded by another process", ref.generation() + 1));
         }
     }
 
-    /** Marks a lease that was not renewed for its whole length. */
+    /** Marks a lease as lost: it expired without renewal, or the registry does not know it. */
     void lost(LeaseState lease) {
         if (lease.state == RegistrationState.REGISTERED) {
             lease.state = RegistrationState.LOST;
             lease.show();
             log.warn(
-                    "the lease of {} is lost, registering again",
-                    lease.handle.id().value());
+                    "lost the lease of {}; registering again", lease.handle.id().value());
             callbacks.tell(() -> lease.listener.onLost(lease.handle));
         }
     }
 
-    /** The lease that an answer means; null where it has ended, or was registered anew meanwhile. */
+    /** Returns the lease that a response refers to, or null if it has ended or has a newer generation by now. */
     private @Nullable LeaseState meant(LeaseRef ref) {
         LeaseState lease = leases.get(ref.instanceId());
         return lease != null
@@ -479,7 +486,7 @@ final class LeaseKeeper {
                 : null;
     }
 
-    // ------------------------------------------------------------ for the handles
+    // ------------------------------------------------------------ used by Registration
 
     Callbacks callbacks() {
         return callbacks;
@@ -497,7 +504,7 @@ final class LeaseKeeper {
         return Failures.await(answer, writeTimeout());
     }
 
-    /** @return false where the client is closed and the task will not run */
+    /** Runs a task on the timer thread. Returns false if the client is closed and the task will not run. */
     private boolean post(Runnable task) {
         try {
             timer.execute(task);

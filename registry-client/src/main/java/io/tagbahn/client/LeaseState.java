@@ -10,47 +10,49 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** All that the {@link LeaseKeeper} knows of one registration; touched by the keeper's thread only. */
+/** The {@link LeaseKeeper}'s state of one registration. Confined to the timer thread. */
 final class LeaseState {
 
-    /** Updates of one registration that wait for the registry's answer. */
+    /** Updates of one registration that may be waiting for the registry's response. */
     static final int UPDATES_WAITING_MAX = 1_000;
 
-    /** Someone who waits until the registry has taken a generation, or a later one. */
+    /** A caller waiting for the registry to accept this generation or a later one. */
     private record Waiter(long generation, CompletableFuture<LeaseGrant> answer) {}
 
     final Registration handle;
     final RegistrationListener listener;
 
-    /** The newest data: whatever is sent next. */
+    /** The newest data, which the next call sends. */
     LeaseData wanted;
-    /** The data that the registry took last. */
+    /** The data that the registry last accepted. */
     Optional<LeaseData> accepted = Optional.empty();
 
     Optional<LeaseGrant> grant = Optional.empty();
     RegistrationState state = RegistrationState.REGISTERING;
-    /** True from a grant until the registry says that it does not know the lease: such a lease gets heartbeats. */
+    /** True from a grant until the registry reports the lease unknown. Only known leases get heartbeats. */
     boolean known;
-    /** The highest generation that may have reached the registry; 0 where none was sent. */
+    /** The highest generation that may have reached the registry; 0 if none was sent. */
     long generationSent;
-    /** When the call was sent by which the lease was last renewed. */
+    /** When the last successful renewal was sent. */
     long renewedAtNanos;
 
-    /** When its last call was sent, whatever became of that. */
+    /** When the last call was sent, whatever its outcome. */
     long askedAtNanos;
 
-    /** Between its last two calls: for so long the registry may have been without it, unnoticed. */
+    /**
+     * Time between the last two calls. The registry may have lost the lease this long ago without the client noticing.
+     */
     long unaskedNanos;
-    /** At most one registering call is on its way, so that what follows it can be the newest. */
+    /** At most one register call is in flight, so that the next one can carry the newest data. */
     boolean inFlight;
-    /** Failures in a row. */
+    /** Consecutive failures. */
     int failures;
-    /** Times in a row that the generation had to be raised above one that the registry knew. */
+    /** Consecutive times the generation had to be raised above the registry's. */
     int raises;
 
     Optional<Scheduler.Scheduled> retry = Optional.empty();
 
-    private final Deque<Waiter> waiters = new ArrayDeque<>(); // generations ascend
+    private final Deque<Waiter> waiters = new ArrayDeque<>(); // in ascending order of generation
 
     LeaseState(Registration handle, RegistrationListener listener, LeaseData wanted) {
         this.handle = handle;
@@ -68,9 +70,9 @@ final class LeaseState {
         retry = Optional.empty();
     }
 
-    /** @return false where too many wait already */
+    /** Adds a waiter. Returns false if there are too many already. */
     boolean await(long generation, CompletableFuture<LeaseGrant> answer) {
-        waiters.removeIf(waiter -> waiter.answer().isDone()); // those whose time was over
+        waiters.removeIf(waiter -> waiter.answer().isDone()); // waiters that timed out
         return waiters.size() < UPDATES_WAITING_MAX && waiters.add(new Waiter(generation, answer));
     }
 
@@ -94,7 +96,7 @@ final class LeaseState {
         }
     }
 
-    /** Lets the handle show what is now the case. */
+    /** Publishes the current state to the handle. */
     void show() {
         handle.show(new Registration.View(wanted.instance(), wanted.tags(), state, grant));
     }

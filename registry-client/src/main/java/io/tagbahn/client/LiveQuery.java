@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The answer to one query, kept up to date: what matches follows from the copy of all tags, who carries it is watched.
+ * Keeps the result of one semantic query up to date: infers the matching tags from the mirrored catalog and watches
+ * their instances.
  *
- * <p>Changed by one thread; read by any.
+ * <p>Updated by one thread; readable from any thread.
  */
 final class LiveQuery {
 
@@ -35,19 +36,19 @@ final class LiveQuery {
     private final CoalescingTask refreshing;
     private final CompletableFuture<SemanticAnswer> first = new CompletableFuture<>();
     private volatile @Nullable SemanticAnswer answer;
-    /** Why who carries the tags can't be watched. */
+    /** The error that prevents watching this query, if any. */
     private volatile @Nullable RegistryException refusal;
 
     private volatile long usedNanos;
     private volatile boolean closed;
 
-    // Of the thread only.
+    // Confined to the update thread.
     private List<String> tags = List.of();
     private volatile List<Part> parts = List.of();
     private MatchResult result = new MatchResult(List.of(), List.of(), List.of());
     private String ontologyVersion = "";
 
-    /** @param index what is to be inferred over at the moment */
+    /** @param index supplies the current tag index */
     LiveQuery(ClientRuntime runtime, MatchQuery query, ExecutorService thread, Supplier<TagIndex> index) {
         this.runtime = runtime;
         this.query = query;
@@ -56,13 +57,13 @@ final class LiveQuery {
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
-    /** Some of the tags, and who carries them. */
+    /** A batch of the matching tags, and the watch on their instances. */
     private final class Part implements Watch.Told {
         private final Watch watch;
         private final CoalescingTask combining = new CoalescingTask(thread, runtime.timer(), this::take);
         private volatile @Nullable TagPeers arrived;
         private volatile @Nullable RegistryException refused;
-        /** When the registry was heard of last, and whether it can't be asked since. */
+        /** When the registry last responded, and whether it has been unavailable since. */
         private volatile long heardNanos = runtime.nanos().getAsLong();
 
         private volatile boolean unheard;
@@ -97,7 +98,7 @@ final class LiveQuery {
             combining.end();
         }
 
-        /** On the thread. */
+        /** Runs on the update thread. */
         private void take() {
             RegistryException tooMuch = refused;
             if (closed || !parts.contains(this)) {
@@ -107,7 +108,7 @@ final class LiveQuery {
                 peers = arrived;
                 combine();
             } else {
-                refuse(tooMuch); // too much for one answer: this query is asked for each time
+                refuse(tooMuch); // too large for one response: this query is executed on every call instead
             }
         }
     }
@@ -116,19 +117,19 @@ final class LiveQuery {
         return query;
     }
 
-    /** When it was read last. */
+    /** Returns when the result was last read. */
     long usedNanos() {
         return usedNanos;
     }
 
-    /** The answer, where it is known. */
+    /** Returns the current result, if there is one. */
     Optional<SemanticAnswer> answer() {
         long now = runtime.nanos().getAsLong();
         usedNanos = now;
         return Optional.ofNullable(answer).map(known -> aged(known, now));
     }
 
-    /** The answer, marked with its age where the registry can't be asked whether it still holds. */
+    /** Marks the result stale, with its age, if the registry is unavailable to confirm it. */
     private SemanticAnswer aged(SemanticAnswer known, long now) {
         long unheardNanos = parts.stream()
                 .filter(part -> part.unheard)
@@ -138,7 +139,7 @@ final class LiveQuery {
         return unheardNanos < 0 ? known : known.aged(true, new Freshness(Duration.ofNanos(unheardNanos), true));
     }
 
-    /** The first answer, or the present one. */
+    /** Returns the current result, or a future for the first one. */
     CompletableFuture<SemanticAnswer> first() {
         RegistryException tooMuch = refusal;
         SemanticAnswer known = answer;
@@ -150,19 +151,19 @@ final class LiveQuery {
                                 aged(known, runtime.nanos().getAsLong()));
     }
 
-    /** Has it inferred anew, soon. */
+    /** Schedules a refresh. */
     void refreshSoon() {
         refreshing.ask();
     }
 
-    /** Infers anew; on the thread. What fails here fails for this query alone. */
+    /** Repeats the inference, on the update thread. A failure affects only this query. */
     void refresh(TagIndex index) {
         try {
             if (!closed) {
                 infer(index);
             }
         } catch (RuntimeException e) {
-            log.warn("an answer could not be brought up to date", e);
+            log.warn("cannot update the result of a semantic query", e);
             refuse(Failures.of(e));
         }
     }
@@ -198,7 +199,7 @@ final class LiveQuery {
         for (Part part : parts) {
             TagPeers peers = part.peers;
             if (peers == null) {
-                return; // what is known stands until all is here
+                return; // keep the previous result until every batch has arrived
             }
             all = TagHosts.union(all, peers);
         }

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A question of discovery, to which answers are kept.
+ * A discovery query, used as the key of the {@link DiscoveryCache}.
  *
- * @param <A> its answers
+ * @param <A> the result type
  */
 sealed interface LookupQuery<A> {
 
@@ -31,15 +31,15 @@ sealed interface LookupQuery<A> {
 
     boolean isDegraded(A answer);
 
-    /** The instances in it, under what they are found. */
+    /** Returns the instances of a result, by service name or tag. */
     Map<String, List<Instance>> instances(A answer);
 
-    /** An answer and what another one has besides; its instances as the first has them, where both do. */
+    /** Returns the union of two results. For an instance in both, the fresh version wins. */
     A united(A fresh, A kept);
 
     A aged(A answer, boolean degraded, Freshness freshness);
 
-    /** Who is called so. */
+    /** A lookup by service name. */
     record Named(ServiceName name) implements LookupQuery<ServicePeers> {
         @Override
         public CompletionStage<ServicePeers> ask(RegistryNode node, CallContext context) {
@@ -67,7 +67,7 @@ sealed interface LookupQuery<A> {
         }
     }
 
-    /** Who carries these tags, as they are spelt. */
+    /** A lookup by tags, in the caller's spelling. */
     record Tagged(List<String> tags) implements LookupQuery<TagPeers> {
 
         public Tagged {
@@ -104,7 +104,7 @@ sealed interface LookupQuery<A> {
         }
     }
 
-    /** Who is meant. */
+    /** A semantic lookup. */
     record Meant(MatchQuery query, Optional<Locality> near) implements LookupQuery<SemanticAnswer> {
         @Override
         public CompletionStage<SemanticAnswer> ask(RegistryNode node, CallContext context) {
@@ -158,7 +158,7 @@ sealed interface LookupQuery<A> {
         return all;
     }
 
-    /** Whether an answer names every instance that another one does, under the same. */
+    /** Returns whether the fresh result contains every cached instance under the same name or tag. */
     default boolean covers(A fresh, A kept) {
         Map<String, List<Instance>> there = instances(fresh);
         return instances(kept).entrySet().stream().allMatch(entry -> {
@@ -173,7 +173,7 @@ sealed interface LookupQuery<A> {
         return instances(answer).values().stream().allMatch(List::isEmpty);
     }
 
-    /** About how much memory question and answer take. */
+    /** Estimates the memory used by the query and its result. */
     default long bytes(A answer) {
         return instances(answer).entrySet().stream()
                         .mapToLong(entry -> PER_TAG_BYTES
@@ -183,7 +183,7 @@ sealed interface LookupQuery<A> {
                 + PER_TAG_BYTES;
     }
 
-    /** With its id, name, address, places and a few words of metadata. */
+    /** Estimate for an instance with its id, name, address, locality and a little metadata. */
     long PER_INSTANCE_BYTES = 768;
 
     long PER_TAG_BYTES = 256;

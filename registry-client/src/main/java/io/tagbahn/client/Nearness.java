@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * An order of instances by their nearness to one place: the same node first, then the same zone, the same region, and the
- * rest.
+ * Sorts instances by proximity to a locality: same node first, then same zone, same region, and the rest. Obtain one
+ * from {@link RegistryClient#near}.
  *
- * <p>Equally near instances come in a new random order each time, so that callers that take the first spread their load.
+ * <p>Equally near instances are shuffled on every call, so that callers that take the first one spread their load.
+ * Thread-safe.
  */
 public final class Nearness {
 
@@ -25,13 +26,13 @@ public final class Nearness {
         this.random = random;
     }
 
-    /** The same instances, nearest first. */
+    /** Returns the instances sorted nearest first. */
     public List<Instance> order(List<Instance> instances) {
         List<Instance> ordered = new ArrayList<>(instances);
         for (int i = ordered.size() - 1; i > 0; i--) {
             Collections.swap(ordered, i, random.nextInt(i + 1));
         }
-        // A stable sort: what the shuffle has mixed stays mixed among equals.
+        // The sort is stable, so equally near instances stay shuffled.
         ordered.sort(Comparator.comparingInt(instance -> here.distanceTo(instance.locality())));
         return List.copyOf(ordered);
     }

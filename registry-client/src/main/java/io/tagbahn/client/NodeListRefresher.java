@@ -25,12 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What keeps the list of nodes that calls go to: learns from the registry of nodes that have joined, and forgets those that
- * have left.
+ * Refreshes the list of registry nodes from the cluster membership: adds nodes that joined and drops nodes that left.
  *
- * <p>The given addresses always stay. Another one is used once a call to it was answered by the very member that the
- * registry says is there: the addresses of members may be such as this client can't reach, or reaches somebody else at.
- * Refreshes follow one another; what is on its way is bounded by the number of nodes.
+ * <p>The configured addresses always stay. Another address is used only after the expected member has responded on it,
+ * because an advertised address may be unreachable from this client or lead to another host. Refreshes never overlap,
+ * and the number of nodes bounds the calls in flight.
  */
 final class NodeListRefresher {
 
@@ -47,14 +46,14 @@ final class NodeListRefresher {
     private final BooleanSupplier used;
     private final long order;
 
-    // One refresh at a time touches these.
+    // Accessed by one refresh at a time.
     private final Map<HostPort, String> idsOfGiven = new ConcurrentHashMap<>();
     private Map<String, Member> taken = Map.of();
     private int failures;
 
     /**
-     * @param connect makes nodes for the proof that they are there
-     * @param used whether any call was made: before, nothing is sent
+     * @param connect opens a temporary connection to verify a member's address
+     * @param used whether the client has made a call; until then nothing is sent
      */
     NodeListRefresher(
             PollingContext loops,
@@ -99,7 +98,7 @@ final class NodeListRefresher {
                 again(config.refreshEvery());
             } else {
                 log.debug(
-                        "the nodes of the registry are not known: {}",
+                        "cannot refresh the list of registry nodes: {}",
                         Failures.of(error).getMessage());
                 loops.after(loops.pauseAfter(failures++), this::refresh);
             }
@@ -112,7 +111,7 @@ final class NodeListRefresher {
                         || (member.state() == MemberState.SUSPECT && taken.containsKey(member.id())))
                 .collect(Collectors.toMap(Member::id, Function.identity(), (one, other) -> one, LinkedHashMap::new));
         if (there.isEmpty()) {
-            return CompletableFuture.completedFuture(null); // says nothing: somebody has answered
+            return CompletableFuture.completedFuture(null); // cannot be right: a node has just responded
         }
         return identifyGiven(there).thenCompose(done -> prove(there)).thenAccept(proven -> {
             taken = proven;
@@ -120,7 +119,7 @@ final class NodeListRefresher {
         });
     }
 
-    /** Asks who is at the given addresses, so that no node is there twice. */
+    /** Fetches the node ids at the configured addresses, so that no node is listed twice. */
     private CompletableFuture<Void> identifyGiven(Map<String, Member> there) {
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (KnownNode known : picker.nodes()) {
@@ -143,7 +142,7 @@ final class NodeListRefresher {
                 .toCompletableFuture();
     }
 
-    /** The members besides those at given addresses that calls should go to: those that are used already, and new ones. */
+    /** Selects the members to use besides the configured addresses, and verifies those that are new. */
     private CompletableFuture<Map<String, Member>> prove(Map<String, Member> there) {
         List<Member> wanted = there.values().stream()
                 .filter(member -> !idsOfGiven.containsValue(member.id()) && !given.contains(member.address()))
@@ -181,7 +180,7 @@ final class NodeListRefresher {
         int before = picker.size();
         picker.set(addresses);
         if (picker.size() != before) {
-            log.info("calls go to {} nodes of the registry, {} before", picker.size(), before);
+            log.info("now using {} registry nodes (was {})", picker.size(), before);
         }
     }
 

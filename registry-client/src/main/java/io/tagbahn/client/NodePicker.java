@@ -23,27 +23,29 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The choice of the node that a call goes to.
+ * Picks the registry node for each attempt.
  *
- * <p>Of two at random among the nearest that are fine, the one where a further call costs less (the power of two choices);
- * one of those further away instead where it costs less than half of that. Nodes that failed or are busy come last; one
- * whose time of ejection is over is tried by a single call. Nodes that only gave no answer in time are ejected as long as
- * that leaves at least half of all: where most seem to hang, it is rather the caller or the load.
+ * <p>Uses the power of two choices: of two random healthy nodes in the nearest tier, the one with the lower cost wins.
+ * A more distant node wins if it costs less than half as much. Ejected and busy nodes come last, and a node whose
+ * ejection time is over is probed by a single call.
+ *
+ * <p>Any number of nodes may be ejected for refused connections or {@code NotReady}, but at most half for timeouts: if
+ * most nodes seem to hang, the cause is probably this process or the load.
  */
 final class NodePicker {
 
-    /** After this long without a word of its probe, a node may be probed again. */
+    /** A node may be probed again if its probe has not reported back after this long. */
     static final Duration PROBE_LAPSES_AFTER = Duration.ofSeconds(10);
 
-    /** Where the caller waited for less than this, that it got no answer says nothing. */
+    /** A timeout shorter than this does not count against the node. */
     private static final Duration SILENCE_MIN = Duration.ofMillis(50);
 
-    /** How much cheaper a node further away has to be. */
+    /** Factor by which a more distant node must be cheaper. */
     private static final double FARTHER_FACTOR = 2;
 
     private static final int DRAWS_MAX = 4;
 
-    /** A node that was picked for one attempt, which ends once. */
+    /** The node picked for one attempt. Only the first reported outcome counts. */
     final class Pick {
         private final KnownNode known;
         private final long begunNanos;
@@ -62,7 +64,7 @@ final class NodePicker {
             return known.node();
         }
 
-        /** An answer came, a value or an error of the registry's, as soon as the node could give it. */
+        /** The node responded, with a value or an error. Records the latency. */
         void answered() {
             if (ended.compareAndSet(false, true)) {
                 known.answered(begunNanos, nanos.getAsLong());
@@ -70,7 +72,7 @@ final class NodePicker {
             }
         }
 
-        /** An answer came after it had waited for something to happen: the time that took is none of the node's. */
+        /** The node responded, but the latency is not representative, as with a long poll. */
         void answeredAfterWaiting() {
             if (ended.compareAndSet(false, true)) {
                 known.alive(begunNanos, nanos.getAsLong());
@@ -78,7 +80,7 @@ final class NodePicker {
             }
         }
 
-        /** The node is busy, and others may not be. */
+        /** The node is overloaded; other nodes may not be. */
         void busy(Duration time) {
             if (ended.compareAndSet(false, true)) {
                 long now = nanos.getAsLong();
@@ -88,7 +90,7 @@ final class NodePicker {
             }
         }
 
-        /** The node is not there, or says that it can't answer. */
+        /** The node is unreachable or not ready. */
         void gone() {
             if (ended.compareAndSet(false, true)) {
                 eject(this);
@@ -96,7 +98,7 @@ final class NodePicker {
             }
         }
 
-        /** No answer came in time. */
+        /** The attempt timed out. */
         void silent() {
             if (ended.compareAndSet(false, true)) {
                 if (nanos.getAsLong() - begunNanos >= SILENCE_MIN.toNanos() && mayEject(known)) {
@@ -114,13 +116,13 @@ final class NodePicker {
     private final RandomGenerator random;
     private final AtomicLong turn = new AtomicLong();
     private final LongAdder ejections = new LongAdder();
-    private final Set<KnownNode> retired = ConcurrentHashMap.newKeySet(); // emptied with each change
+    private final Set<KnownNode> retired = ConcurrentHashMap.newKeySet(); // pruned on every change
     private volatile List<KnownNode> nodes = List.of();
     private boolean closed; // guarded by this
 
     /**
-     * @param addresses where nodes are, with how far away each is ({@link io.tagbahn.model.Locality#distanceTo})
-     * @param ejectedFor first time of ejection, 0 for none
+     * @param addresses node addresses with their distances ({@link io.tagbahn.model.Locality#distanceTo})
+     * @param ejectedFor initial ejection time; 0 disables ejection
      */
     NodePicker(
             Map<HostPort, Integer> addresses,
@@ -146,12 +148,12 @@ final class NodePicker {
         return nodes;
     }
 
-    /** How often a node was ejected. */
+    /** Returns the total number of ejections. */
     long ejections() {
         return ejections.sum();
     }
 
-    /** Has calls go to these nodes from now on. What is known of those that stay is kept; calls that are pending go on. */
+    /** Replaces the node list. Nodes that remain keep their statistics, and pending calls continue. */
     synchronized void set(Map<HostPort, Integer> addresses) {
         if (closed || addresses.isEmpty()) {
             return;
@@ -168,7 +170,7 @@ final class NodePicker {
                 now.add(known);
             }
         });
-        // Nearest first; equally near ones in an order of this client's own.
+        // Nearest first; each client shuffles equally near nodes differently.
         for (int i = now.size() - 1; i > 0; i--) {
             Collections.swap(now, i, random.nextInt(i + 1));
         }
@@ -184,8 +186,8 @@ final class NodePicker {
     /**
      * Picks a node for an attempt.
      *
-     * @param tried those that were tried already, which come last
-     * @param preferred comes before all others, unless it was tried or is not fine
+     * @param tried nodes that this call has already tried, which come last
+     * @param preferred chosen if it is healthy and has not been tried
      */
     Pick pick(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
         long now = nanos.getAsLong();
@@ -198,7 +200,7 @@ final class NodePicker {
         return new Pick(best, now);
     }
 
-    /** Whether there is a node that was not tried and that is fine. */
+    /** Returns whether a healthy node has not been tried yet. */
     boolean hasFine(Collection<KnownNode> tried) {
         long now = nanos.getAsLong();
         return nodes.stream().anyMatch(known -> isFine(known, tried, now));
@@ -255,7 +257,7 @@ final class NodePicker {
         return Optional.of(other.cost(now) < one.cost(now) ? other : one);
     }
 
-    /** The index of a node at random that is fine and not this one; -1 where there is none. */
+    /** Returns the index of a random healthy, untried node other than {@code butNot}, or -1 if there is none. */
     private int drawn(List<KnownNode> all, int from, int to, int butNot, Collection<KnownNode> tried, long now) {
         int size = to - from;
         for (int draw = 0; draw < DRAWS_MAX; draw++) {
@@ -264,7 +266,7 @@ final class NodePicker {
                 return index;
             }
         }
-        int begin = random.nextInt(size); // few are fine: the next of them
+        int begin = random.nextInt(size); // few nodes are healthy: scan from a random start
         for (int i = 0; i < size; i++) {
             int index = from + (begin + i) % size;
             if (index != butNot && isFine(all.get(index), tried, now)) {
@@ -274,7 +276,9 @@ final class NodePicker {
         return -1;
     }
 
-    /** Where none is fine that was not tried: busy before ejected, then that which was picked longest ago. */
+    /**
+     * Picks a fallback if no healthy node is left: untried first, then busy before ejected, then least recently picked.
+     */
     private KnownNode leastBad(Collection<KnownNode> tried, long now) {
         return nodes.stream()
                 .min(Comparator.<KnownNode>comparingInt(known -> tried.contains(known) ? 1 : 0)
@@ -298,7 +302,7 @@ final class NodePicker {
         }
     }
 
-    /** Whether at least half would be left, or it is out already. */
+    /** Returns whether ejecting the node leaves at least half of all nodes, or it is already ejected. */
     private boolean mayEject(KnownNode known) {
         long now = nanos.getAsLong();
         List<KnownNode> all = nodes;

@@ -26,13 +26,13 @@ import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The encrypted way to all nodes: what is believed, from files that may be replaced, and for each node its engines. */
+/** Creates TLS engines for connections to nodes, and reloads the certificate files when they change. */
 final class NodeTls {
 
     private static final Logger log = LoggerFactory.getLogger(NodeTls.class);
     private static final long LOOK_NANOS = Duration.ofSeconds(2).toNanos();
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    private static final String REMEDY = "name the file of the authority that vouches for the nodes' certificate";
+    private static final String REMEDY = "specify the PEM file of the CA that signed the nodes' certificate";
 
     private final TlsConfig config;
     private final LongSupplier nanos;
@@ -40,7 +40,7 @@ final class NodeTls {
     private String stamps;
     private long nextNanos;
 
-    /** @throws UncheckedIOException where a file can't be used */
+    /** @throws UncheckedIOException if a file is unreadable or invalid */
     NodeTls(TlsConfig config, LongSupplier nanos) {
         this.config = config;
         this.nanos = nanos;
@@ -60,13 +60,13 @@ final class NodeTls {
             fresh.init(own().orElse(null), trusted().orElse(null), new SecureRandom());
             return fresh;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java can't make a context for TLS", e);
+            throw new IllegalStateException("cannot create a TLS context in this JVM", e);
         }
     }
 
     private Optional<TrustManager[]> trusted() throws BadPem, GeneralSecurityException, IOException {
         return config.authorities().isEmpty()
-                ? Optional.empty() // those of this Java
+                ? Optional.empty() // the JVM's default trust store
                 : Optional.of(
                         Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
     }
@@ -108,14 +108,16 @@ final class NodeTls {
                 try {
                     context = read();
                 } catch (BadPem e) {
-                    log.warn("what was believed before is believed on: {}", String.valueOf(e.getMessage()));
+                    log.warn(
+                            "cannot reload the TLS files; keeping the previous certificates: {}",
+                            String.valueOf(e.getMessage()));
                 }
             }
         }
         return context;
     }
 
-    /** The way to one node. */
+    /** Returns the TLS provider for one node. */
     TlsProvider to(HostPort node) {
         return new TlsProvider() {
             @Override
@@ -124,7 +126,7 @@ final class NodeTls {
                 engine.setUseClientMode(true);
                 SSLParameters parameters = engine.getSSLParameters();
                 parameters.setProtocols(PROTOCOLS);
-                // That the certificate is for this host: without it, any certificate of the authority would do.
+                // Verify the host name; otherwise any certificate signed by the CA would be accepted.
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
                 engine.setSSLParameters(parameters);
                 return engine;
@@ -132,7 +134,7 @@ final class NodeTls {
 
             @Override
             public String admit(SSLSession session) {
-                return node.toString(); // the engine has looked at the certificate
+                return node.toString(); // the engine has already verified the certificate
             }
         };
     }

@@ -5,12 +5,15 @@ import io.tagbahn.model.Locality;
 import java.time.Duration;
 
 /**
- * Which nodes calls go to.
+ * Settings that select the registry nodes to call. A value outside its range causes an
+ * {@link IllegalArgumentException}.
  *
- * @param here where this client runs: nodes near to it are preferred
- * @param following whether nodes are learnt of from the registry, besides the addresses that were given
- * @param refreshEvery how often it is asked for them; 1 s to 1 h
- * @param nodesMax nodes that calls go to, the nearest of those that are known; the given addresses always do; 1..64
+ * @param here this client's locality; nearby nodes are preferred; unknown by default
+ * @param following whether to discover further nodes from the cluster membership, in addition to the configured
+ *     addresses; default true
+ * @param refreshEvery interval between refreshes of the node list; 1 s to 1 h, default 30 s
+ * @param nodesMax maximum number of nodes to use, nearest first; the configured addresses are always used; 1 to 64,
+ *     default 16
  */
 public record NodesConfig(Locality here, boolean following, Duration refreshEvery, int nodesMax) {
 
@@ -19,7 +22,7 @@ public record NodesConfig(Locality here, boolean following, Duration refreshEver
         Ranges.check("nodes.nodesMax", nodesMax, 1, 64);
     }
 
-    /** From an unknown place, following every 30 s, up to 16 nodes. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static NodesConfig defaults() {
         return new NodesConfig(Locality.UNKNOWN, true, Duration.ofSeconds(30), 16);
     }
@@ -28,7 +31,10 @@ public record NodesConfig(Locality here, boolean following, Duration refreshEver
         return new NodesConfig(newHere, following, refreshEvery, nodesMax);
     }
 
-    /** The given addresses and no others: for tools that mean a certain node, and where nodes are behind a proxy. */
+    /**
+     * Returns a copy that uses only the configured addresses. Use it to address one specific node, or if the nodes are
+     * behind a proxy.
+     */
     public NodesConfig withoutFollowing() {
         return new NodesConfig(here, false, refreshEvery, nodesMax);
     }

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An ontology's document on its way to the registry. */
+/** An ontology document to upload with {@link RegistryOntologies#put}. */
 public final class OntologyFile {
 
     private final Iri iri;
@@ -16,10 +16,10 @@ public final class OntologyFile {
     private final byte[] document;
 
     /**
-     * A document in memory.
+     * Creates a document from bytes in memory.
      *
-     * @param iri under which it is put, and the base of its relative IRIs
-     * @param document not copied: nobody may change it from now on
+     * @param iri identifies the document in the registry and is the base of its relative IRIs
+     * @param document not copied; must not be modified afterwards
      */
     public OntologyFile(Iri iri, RdfFormat format, byte[] document) {
         this.iri = iri;
@@ -35,20 +35,21 @@ public final class OntologyFile {
         return format;
     }
 
-    /** Its bytes, which nobody may change. */
+    /** Returns the document's bytes, which must not be modified. */
     public byte[] document() {
         return document;
     }
 
     /**
-     * The document in a file, whose name's ending tells its format.
+     * Reads a document from a file. The file extension determines the format.
      *
-     * @throws IllegalArgumentException where the ending tells none
-     * @throws UncheckedIOException where it can't be read
+     * @throws IllegalArgumentException if the extension is not that of a supported format
+     * @throws UncheckedIOException if the file cannot be read
      */
     public static OntologyFile read(Iri iri, Path file) {
         RdfFormat format = RdfFormat.ofFileName(file.toString())
-                .orElseThrow(() -> new IllegalArgumentException("the ending of " + file + " tells no format"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "cannot determine the RDF format of " + file + " from its extension"));
         try {
             return new OntologyFile(iri, format, Files.readAllBytes(file));
         } catch (IOException e) {

@@ -9,32 +9,32 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What calls need that are made one after the other for as long as the client is open.
+ * Dependencies and pacing of polling loops, which run until the client is closed.
  *
- * @param isClosed whether the client is
+ * @param isClosed whether the client is closed
  */
 record PollingContext(
         RegistryCalls guard, Scheduler timer, LongSupplier nanos, RandomGenerator random, BooleanSupplier isClosed) {
 
-    /** Answers that come in quicker succession than this are not asked for: what changes meanwhile is told at once. */
+    /** Minimum interval between polls. Changes within it arrive together in the next response. */
     static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration BACKOFF_MIN = Duration.ofMillis(100);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
-    /** How long to wait before the next call, where the one before was answered at this time. */
+    /** Returns the delay before the next poll, given the time of the last response. */
     Duration pauseSince(long answeredNanos) {
         long left = PAUSE.toNanos() - (nanos.getAsLong() - answeredNanos);
         return left <= 0 ? Duration.ZERO : Duration.ofNanos(Math.min(left, PAUSE.toNanos()));
     }
 
-    /** How long to wait after so many failures in a row before this one. */
+    /** Returns a jittered exponential backoff, given the number of earlier consecutive failures. */
     Duration pauseAfter(int failures) {
         long capNanos = Math.min(BACKOFF_MAX.toNanos(), BACKOFF_MIN.toNanos() << Math.min(failures, 16));
         return Duration.ofNanos(capNanos / 2 + random.nextLong(capNanos / 2 + 1));
     }
 
-    /** Has the next call made; false where the client is closed. */
+    /** Schedules the next poll. Returns false if the client is closed. */
     boolean after(Duration pause, Runnable call) {
         try {
             if (pause.isZero()) {

@@ -4,7 +4,7 @@ package io.tagbahn.client;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** The time that a query of many calls has left. */
+/** The deadline of a query that consists of many calls. */
 final class QueryDeadline {
 
     private final LongSupplier nanos;
@@ -17,7 +17,7 @@ final class QueryDeadline {
         this.endsAtNanos = nanos.getAsLong() + config.timeout().toNanos();
     }
 
-    /** How long the next call may take; next to nothing where the time is over, so that the call fails. */
+    /** Returns the timeout of the next call. After the deadline it is 1 ns, so that the call fails. */
     Duration ofCall() {
         return Duration.ofNanos(Math.max(1, Math.min(callNanosMax, endsAtNanos - nanos.getAsLong())));
     }

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The calls that a registration is made of, a long list of tags in parts. */
+/** Sends register and deregister calls, splitting long tag lists across several calls. */
 final class RegisteringCalls {
 
     private static final Pattern TAG_FIELD = Pattern.compile("serviceTags\\[(\\d{1,9})](.*)");
@@ -38,8 +38,8 @@ final class RegisteringCalls {
     }
 
     /**
-     * Registers data as the whole truth about the instance: one REPLACE, followed by one ADD for each further part, all
-     * of one generation, one after another. Where one fails, the whole has failed.
+     * Replaces the instance's registration: one REPLACE, then one ADD per further part, in sequence and with the same
+     * generation. Fails if any call fails.
      */
     CompletionStage<LeaseGrant> register(LeaseData data) {
         List<List<Tag>> parts = TagParts.split(
@@ -77,11 +77,11 @@ final class RegisteringCalls {
     CompletionStage<Void> deregister(LeaseRef lease, Duration timeout) {
         return guard.call(timeout, Criticality.CRITICAL, (node, context) -> node.deregister(lease, context))
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration
-                        ? CompletableFuture.completedFuture(null) // another process has taken its place already
+                        ? CompletableFuture.completedFuture(null) // another process has already superseded it
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** What is wrong with a tag of a part, told by its place in the whole list. */
+    /** Rewrites the index of an invalid tag from its position in the part to its position in the whole list. */
     private static Throwable whole(Throwable error, int tagsBefore) {
         if (Futures.cause(error) instanceof InvalidArgument invalid) {
             Matcher field = TAG_FIELD.matcher(invalid.field());

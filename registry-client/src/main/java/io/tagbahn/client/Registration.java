@@ -15,18 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An instance that the client keeps registered, until this is closed or another process takes its place.
+ * A handle to an instance that the client keeps registered until the handle is closed or another process supersedes it.
+ * Thread-safe.
  *
- * <p>The client renews the lease, and registers again in full, with the newest data, where the registry has lost it. An
- * update is sent as a registration of a higher generation. Where the registry cannot be reached, the update fails towards
- * its caller, and the data nevertheless go out as soon as they can; where the registry refuses the data as invalid, the
- * ones before stay in force.
+ * <p>The client renews the lease. If the registry loses the registration, the client registers it again with the newest
+ * data.
+ *
+ * <p>An update is a registration with a higher generation. If the registry is unreachable, the update call fails, but
+ * the client still sends the new data as soon as it can. If the registry rejects the data as invalid, the previous data
+ * stays in effect.
  */
 public final class Registration implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
-    /** What the handle shows: the newest data, and the state as of now. */
+    /** A snapshot of the newest data and the current state. */
     record View(Instance instance, List<Tag> tags, RegistrationState state, Optional<LeaseGrant> grant) {}
 
     private final LeaseKeeper keeper;
@@ -45,12 +48,12 @@ public final class Registration implements AutoCloseable {
         return view.instance().id();
     }
 
-    /** The instance as it was last given, whether or not the registry has it already. */
+    /** Returns the most recently supplied instance, even if the registry has not accepted it yet. */
     public Instance instance() {
         return view.instance();
     }
 
-    /** The tags as they were last given, whether or not the registry has them already. */
+    /** Returns the most recently supplied tags, even if the registry has not accepted them yet. */
     public List<Tag> tags() {
         return view.tags();
     }
@@ -59,38 +62,41 @@ public final class Registration implements AutoCloseable {
         return view.state();
     }
 
-    /** What the registry granted last; absent until it has. */
+    /** Returns the most recent lease grant, or empty before the first one. */
     public Optional<LeaseGrant> grant() {
         return view.grant();
     }
 
-    /** Completes with the first grant, however many tries that takes; fails where the registration ends without one. */
+    /**
+     * Returns a stage that completes with the first grant, however many attempts that takes. It fails if the
+     * registration ends without a grant.
+     */
     public CompletionStage<LeaseGrant> registered() {
         return keeper.callbacks().on(firstGrant);
     }
 
     /**
-     * Registers the instance and its tags anew, as given.
+     * Replaces the instance's data and tags, and waits up to {@code call.writeTimeout} for the registry.
      *
-     * @throws IllegalArgumentException where the instance has another id
-     * @throws RegistryException StaleGeneration where another process has taken the instance's place; Unreachable where
-     *     this registration is closed
+     * @throws IllegalArgumentException if the instance has a different id
+     * @throws RegistryException {@code StaleGeneration} if another process has superseded this registration;
+     *     {@code Unreachable} if it is closed
      */
     public LeaseGrant update(Instance instance, List<Tag> tags) {
         return keeper.await(keeper.update(lease, checked(instance), tags));
     }
 
-    /** Without blocking, {@link #update(Instance, List)}. */
+    /** Asynchronous version of {@link #update(Instance, List)}. */
     public CompletionStage<LeaseGrant> updateAsync(Instance instance, List<Tag> tags) {
         return keeper.callbacks().on(keeper.update(lease, checked(instance), tags));
     }
 
-    /** Registers the instance anew, with the tags that it has; see {@link #update(Instance, List)}. */
+    /** Replaces the instance's data and keeps its tags; see {@link #update(Instance, List)}. */
     public LeaseGrant update(Instance instance) {
         return keeper.await(keeper.update(lease, checked(instance)));
     }
 
-    /** Without blocking, {@link #update(Instance)}. */
+    /** Asynchronous version of {@link #update(Instance)}. */
     public CompletionStage<LeaseGrant> updateAsync(Instance instance) {
         return keeper.callbacks().on(keeper.update(lease, checked(instance)));
     }
@@ -103,42 +109,42 @@ public final class Registration implements AutoCloseable {
     /**
      * Replaces the tags; see {@link #update(Instance, List)}.
      *
-     * @throws InvalidArgument where one of them is no tag, with its index
+     * @throws InvalidArgument if a tag is invalid; the error gives its index
      */
     public LeaseGrant updateTags(String... tags) {
         return updateTags(Tag.parseAll("tags", List.of(tags)));
     }
 
-    /** Without blocking, {@link #updateTags(List)}. */
+    /** Asynchronous version of {@link #updateTags(List)}. */
     public CompletionStage<LeaseGrant> updateTagsAsync(List<Tag> tags) {
         return keeper.callbacks().on(keeper.updateTags(lease, tags));
     }
 
     /**
-     * Ends the registration, and waits until the registry knows, as long as a call that writes may take. Nothing of it
-     * that is still on its way brings the instance back.
+     * Deregisters the instance and waits up to {@code call.writeTimeout} for the registry. Requests still in flight
+     * cannot bring the instance back.
      *
-     * @throws RegistryException where the registry could not be told: the lease lapses by itself
+     * @throws RegistryException if the call fails; the lease then expires on its own
      */
     public void deregister() {
         keeper.await(keeper.deregister(lease, keeper.writeTimeout()));
     }
 
-    /** Without blocking, {@link #deregister}. */
+    /** Asynchronous version of {@link #deregister}. */
     public CompletionStage<Void> deregisterAsync() {
         return keeper.callbacks().on(keeper.deregister(lease, keeper.writeTimeout()));
     }
 
     /**
-     * Ends the registration, and waits until the registry knows, no longer than {@code lease.closeTimeout}. Where the
-     * registry cannot be told, that is logged and the lease lapses by itself.
+     * Deregisters the instance and waits up to {@code lease.closeTimeout} for the registry. A failure is logged, not
+     * thrown, and the lease then expires on its own.
      */
     @Override
     public void close() {
         try {
             Failures.await(keeper.deregister(lease, keeper.closeTimeout()), keeper.closeTimeout());
         } catch (RegistryException e) {
-            log.warn("{} could not be deregistered, its lease will lapse: {}", id(), e.getMessage());
+            log.warn("cannot deregister {}; its lease will expire: {}", id(), e.getMessage());
         }
     }
 
@@ -151,7 +157,9 @@ public final class Registration implements AutoCloseable {
         return lease;
     }
 
-    /** What became of the first try: unlike the first grant, it fails where the registry can't be reached yet. */
+    /**
+     * Returns the outcome of the first attempt. Unlike the first grant, it fails if the registry is not reachable yet.
+     */
     CompletableFuture<LeaseGrant> firstAnswer() {
         return firstAnswer;
     }
@@ -166,8 +174,8 @@ public final class Registration implements AutoCloseable {
 
     private Instance checked(Instance instance) {
         if (!instance.id().equals(id())) {
-            throw new IllegalArgumentException(
-                    "instance " + instance.id() + " in an update of " + id() + ": register it by itself");
+            throw new IllegalArgumentException("cannot update " + id() + " with a different instance, " + instance.id()
+                    + "; register it separately");
         }
         return instance;
     }

@@ -5,28 +5,30 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 
 /**
- * What wants to know how a {@link Registration} fares.
+ * Receives the lifecycle events of a {@link Registration}.
  *
- * <p>Called on the thread {@code tagbahn-client-callbacks}, one event after another, in order. It may block and call the
- * client; what it throws is logged and stops nothing.
+ * <p>Events are delivered in order, one at a time, on the thread {@code tagbahn-client-callbacks}. A listener may block
+ * and may call the client. Its exceptions are logged and otherwise ignored.
  */
 public interface RegistrationListener {
 
-    /** One that wants to know nothing. */
+    /** A listener that ignores all events. */
     RegistrationListener NONE = new RegistrationListener() {};
 
-    /** The registry has taken the registration for the first time. */
+    /** Called when the registry first accepts the registration. */
     default void onRegistered(Registration registration, LeaseGrant grant) {}
 
-    /** The lease lapsed unrenewed, or the registry says that it does not know it; the client registers again by itself. */
+    /**
+     * Called when the lease has expired or the registry no longer knows it. The client registers again automatically.
+     */
     default void onLost(Registration registration) {}
 
-    /** What was lost is back, with the newest data. */
+    /** Called when a lost registration has been restored with the newest data. */
     default void onReregistered(Registration registration) {}
 
-    /** Another process has registered the same instance later: this registration has ended. */
+    /** Called when another process has registered the same instance later. This registration has ended. */
     default void onSuperseded(Registration registration) {}
 
-    /** The registry refused the registration, and will again: it has ended. */
+    /** Called when the registry has rejected the registration permanently. This registration has ended. */
     default void onRefused(Registration registration, RegistryException reason) {}
 }

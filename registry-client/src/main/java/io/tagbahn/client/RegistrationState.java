@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-/** Where a {@link Registration} stands, as far as the client knows. */
+/** The state of a {@link Registration}, as far as the client knows. */
 public enum RegistrationState {
-    /** The registry has not taken it yet; the client keeps trying. */
+    /** The registry has not accepted the registration yet; the client keeps retrying. */
     REGISTERING,
-    /** The registry has it, and its lease is being renewed. */
+    /** The instance is registered and its lease is being renewed. */
     REGISTERED,
-    /** The registry does not know it any more, or its lease has lapsed unrenewed; the client is registering it again. */
+    /** The lease has expired or the registry no longer knows it; the client is registering again. */
     LOST,
-    /** A newer registration of the same instance exists, made by another process. For good. */
+    /** Another process has registered the same instance later. Final. */
     SUPERSEDED,
-    /** The registry refused it as invalid or not allowed. For good. */
+    /** The registry rejected the registration as invalid or unauthorized. Final. */
     REFUSED,
-    /** Deregistered by its owner. For good. */
+    /** The application deregistered the instance. Final. */
     CLOSED;
 
-    /** True where the client does nothing more for the registration. */
+    /** Returns whether the registration has ended and the client no longer maintains it. */
     public boolean isFinal() {
         return this == SUPERSEDED || this == REFUSED || this == CLOSED;
     }

@@ -31,45 +31,50 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What stands between a call and the nodes. The only place where calls are repeated.
+ * Sends calls to registry nodes with deadlines, throttling, failover and retries. No other layer retries a call.
  *
- * <p>Each attempt passes, in this order: is the client open; is there time left; has the registry asked for time; would it
- * be rejected anyway ({@link AdaptiveThrottle}); which node ({@link NodePicker}). What fails is then sorted by what it
- * allows, and is repeated where the signal, the {@link RetryBudget} and the time that is left all do, after a random pause
- * ({@link Backoff}) or at once at another node.
+ * <p>Each attempt passes these steps in order: the client is open; the deadline has not passed; no retry-after window
+ * is active; the {@link AdaptiveThrottle} admits it; the {@link NodePicker} picks a node. A failed attempt is retried
+ * if the error's signal, the {@link RetryBudget} and the deadline allow it, either immediately on another node or after
+ * a {@link Backoff}.
  *
- * <p>Calls of the registry are idempotent by key, so one whose outcome is unknown may be repeated as well: a registration
- * carries a generation that stays the same.
+ * <p>Retries after overload and retries of background refreshes may use only the proportional part of the budget,
+ * because the fixed allowances of many small clients add up. {@code RETRY_AFTER} pauses the whole client, unless the
+ * throttle has enough recent samples to know the client's share. In that case only the rejected call waits; otherwise a
+ * few busy clients would leave the registry mostly idle.
+ *
+ * <p>Registry calls are idempotent by key, so a call with an unknown outcome is retried too: a retried registration
+ * carries the same generation.
  */
 final class RegistryCalls {
 
-    /** A call, as it is made to one node. */
+    /** One attempt of a call on one node. */
     interface NodeCall<T> {
         CompletionStage<T> on(RegistryNode node, CallContext context);
     }
 
-    /** The node that calls of one series are made to, until it fails. */
+    /** Pins a series of calls to one node until that node fails. */
     static final class Stay {
         private volatile Optional<KnownNode> node = Optional.empty();
     }
 
-    /** When a call is answered. */
+    /** Distinguishes ordinary calls from long polls. */
     private enum Answered {
         AT_ONCE,
         ON_CHANGE
     }
 
-    /** What its repetitions are taken out of. */
+    /** The part of the retry budget that a call may use. */
     private enum Repeating {
         WITHIN_BUDGET,
-        /** Nobody waits for it, and it comes again by itself. */
+        /** Only the proportional part: no caller is waiting, and the call recurs anyway. */
         WITHIN_SHARE
     }
 
-    /** Calls that wait because the registry has asked for time; more fail at once. */
+    /** Calls that may wait for a retry-after window to end. Further calls fail immediately. */
     static final int HELD_MAX = 1_000;
 
-    /** How long a node that is busy is spared where it doesn't say for how long. */
+    /** How long an overloaded node is avoided if it gives no retry-after delay. */
     private static final Duration BUSY_FOR = Duration.ofMillis(100);
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -84,14 +89,17 @@ final class RegistryCalls {
     private final Backoff backoff;
     private final RetryBudget budget;
     private final RetryAfterWindows holds;
-    /** Leases are not throttled: they are few, and losing them costs more than they do. */
+    /**
+     * One throttle per criticality. Lease calls have none: they are few, and losing a lease costs more than sending
+     * them.
+     */
     private final Map<Criticality, AdaptiveThrottle> throttles = new EnumMap<>(Criticality.class);
 
-    private final Set<Attempts<?>> waiting = ConcurrentHashMap.newKeySet(); // at most one for each call of the user
+    private final Set<Attempts<?>> waiting = ConcurrentHashMap.newKeySet(); // at most one per application call
     private final AtomicInteger held = new AtomicInteger();
     private volatile boolean closed;
 
-    /** @param context what a call that begins says of itself, whichever it is */
+    /** @param context supplies the caller name, token and trace parent of each new call */
     RegistryCalls(
             NodePicker nodes,
             CallConfig config,
@@ -122,18 +130,18 @@ final class RegistryCalls {
         return call(config.writeTimeout(), Criticality.NORMAL, call);
     }
 
-    /** A read that nobody waits for, and that is made again and again. */
+    /** Makes a periodic background read that no caller waits for. */
     <T> CompletableFuture<T> refresh(NodeCall<T> call) {
         return call(
                 config.readTimeout(), Criticality.NORMAL, Answered.AT_ONCE, Repeating.WITHIN_SHARE, new Stay(), call);
     }
 
-    /** Fails with a {@link RegistryException} by the deadline, or succeeds. */
+    /** Makes a call that succeeds, or fails with a {@link RegistryException}, by its deadline. */
     <T> CompletableFuture<T> call(Duration timeout, Criticality criticality, NodeCall<T> call) {
         return call(timeout, criticality, Answered.AT_ONCE, Repeating.WITHIN_BUDGET, new Stay(), call);
     }
 
-    /** The same, of one that is answered when something changes, of a series that stays with one node. */
+    /** Makes a long poll that is pinned to the node of the previous poll. */
     <T> CompletableFuture<T> waitingCall(Duration timeout, Stay stay, NodeCall<T> call) {
         return call(timeout, Criticality.NORMAL, Answered.ON_CHANGE, Repeating.WITHIN_BUDGET, stay, call);
     }
@@ -149,7 +157,7 @@ final class RegistryCalls {
         try {
             usual = context.get();
         } catch (RegistryException e) {
-            return CompletableFuture.failedFuture(e); // the token that was supplied is none
+            return CompletableFuture.failedFuture(e); // the supplied token is invalid
         }
         CallContext sent =
                 new CallContext(Optional.empty(), criticality, usual.caller(), usual.traceParent(), usual.token(), 0);
@@ -161,13 +169,13 @@ final class RegistryCalls {
         return attempts.answer;
     }
 
-    /** Makes no further attempts; calls that wait for one fail now. The connections are not closed by this. */
+    /** Stops further attempts and fails the calls waiting for one. Does not close the connections. */
     void close() {
         closed = true;
         waiting.forEach(Attempts::resume);
     }
 
-    /** The attempts of one call, one after another. */
+    /** The sequential attempts of one call. */
     private final class Attempts<T> {
         private final CompletableFuture<T> answer = new CompletableFuture<>();
         private final NodeCall<T> call;
@@ -203,19 +211,21 @@ final class RegistryCalls {
             if (closed) {
                 fail(new Unreachable("the client is closed"));
             } else if (leftNanos <= 0) {
-                fail(lastError.orElseGet(() -> new Unreachable("no time left before a node was asked")));
+                fail(lastError.orElseGet(() -> new Unreachable("deadline exceeded before the request was sent")));
             } else if (!isHeldBack(leftNanos)) {
                 if (isThrottled()) {
                     tally.throttled.increment();
                     fail(lastError.orElseGet(() -> new Overloaded(
-                            "not sent: the registry rejects most calls", Signal.RETRY_AFTER, Optional.empty())));
+                            "not sent: throttled by the client because the registry is rejecting most calls",
+                            Signal.RETRY_AFTER,
+                            Optional.empty())));
                 } else {
                     send(leftNanos);
                 }
             }
         }
 
-        /** Whether the registry has asked for time: then the call waits for it, or has failed. */
+        /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
         private boolean isHeldBack(long leftNanos) {
             Optional<Duration> asked = holds.left(context.criticality());
             if (asked.isEmpty()) {
@@ -224,8 +234,8 @@ final class RegistryCalls {
             Duration delay = asked.get().plus(backoff.pause(waits++, random));
             if (delay.toNanos() >= leftNanos || !takeHeld()) {
                 tally.heldBack.increment();
-                fail(lastError.orElseGet(
-                        () -> new Overloaded("not sent: the registry has asked for time", Signal.RETRY_AFTER, asked)));
+                fail(lastError.orElseGet(() -> new Overloaded(
+                        "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, asked)));
             } else {
                 tally.held.increment();
                 resumeAfter(delay, new Unreachable("the client is closed"));
@@ -275,8 +285,8 @@ final class RegistryCalls {
         }
 
         /**
-         * How long one attempt may take. Where others can follow, half of what is left, so that a node that hangs costs
-         * no more than that.
+         * Returns the timeout of one attempt: half of the remaining time if a retry could follow, so that a hung node
+         * cannot use up the deadline.
          */
         private Duration share(long remainingNanos) {
             boolean last = made >= config.attemptsMax() || nodes.size() == 1;
@@ -311,7 +321,7 @@ final class RegistryCalls {
                 pick.gone();
                 repeat(error, notReady.retryAfter());
             } else if (error instanceof RegistryFault && tried.size() < nodes.size()) {
-                // What can't be read says nothing of what became of the call; another node may be sound.
+                // An unreadable response leaves the outcome unknown, and another node may work.
                 outcomeUnknown = true;
                 pick.busy(BUSY_FOR);
                 repeat(error, Optional.empty());
@@ -348,9 +358,9 @@ final class RegistryCalls {
             }
         }
 
-        /** Goes on at another node at once, or where all were tried after a pause. */
+        /** Retries immediately on another node, or after a backoff if all nodes have been tried. */
         private void repeat(RegistryException error, Optional<Duration> asked) {
-            // What was asked for comes on top, so that those who were asked don't come back all at once.
+            // Add the backoff to the requested delay, so that rejected clients do not all return at once.
             goOn(
                     error,
                     tried.size() < nodes.size()
@@ -374,7 +384,7 @@ final class RegistryCalls {
 
         private boolean takeRetry(RegistryException error) {
             if (repeating == Repeating.WITHIN_SHARE && !nodes.hasFine(tried)) {
-                return false; // it comes again by itself, and what is left of the budget will be of use then
+                return false; // the refresh recurs anyway; save the budget for then
             }
             boolean withinShare = error instanceof Overloaded || repeating == Repeating.WITHIN_SHARE;
             return withinShare ? budget.tryRetryWithinShare() : budget.tryRetry();
@@ -391,7 +401,7 @@ final class RegistryCalls {
                 }
                 return;
             }
-            if (closed) { // it may have been missed by close
+            if (closed) { // close() may have missed this call
                 resume();
             }
         }
@@ -410,7 +420,10 @@ final class RegistryCalls {
             }
         }
 
-        /** A call that may have been carried out by one node did not certainly fail because another was not there. */
+        /**
+         * Fails the call. If an earlier attempt may have been executed, the outcome stays unknown even though the last
+         * node was unavailable.
+         */
         private void fail(RegistryException error) {
             tally.failed.increment();
             boolean elsewhere = error instanceof Unreachable
@@ -419,7 +432,9 @@ final class RegistryCalls {
             answer.completeExceptionally(
                     outcomeUnknown && elsewhere
                             ? new OutcomeUnknown(
-                                    "sent to a node that gave no answer; then: " + error.getMessage(), error)
+                                    "an earlier attempt got no response and may have been executed; last error: "
+                                            + error.getMessage(),
+                                    error)
                             : error);
         }
     }

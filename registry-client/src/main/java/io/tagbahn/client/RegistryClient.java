@@ -29,21 +29,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * A client of the registry: registers instances and keeps their leases, and discovers others.
+ * The Tagbahn client: registers instances, renews their leases, and discovers other services.
  *
  * <pre>{@code
  * try (RegistryClient registry = RegistryClient.connect("127.0.0.1:21300")) {
- *     registry.register("books", "10.0.0.5:8080", "http://example.org/obras#Livro");
+ *     registry.register("books", "10.0.0.5:8080", "http://example.org/shop#Book");
  *     List<Instance> instances = registry.discover("books").instances();
  * }
  * }</pre>
  *
- * <p>Methods that end in {@code Async} return at once; their stages complete on the thread
- * {@code tagbahn-client-callbacks}, where code of yours may block. The others wait, at most as long as their call's
- * deadline, and throw the call's {@link RegistryException}; an interrupted thread gets OutcomeUnknown and stays
- * interrupted. Calls are repeated at other nodes within the deadline where that can help.
+ * <p>Methods whose names end in {@code Async} return immediately. Their stages complete on the thread
+ * {@code tagbahn-client-callbacks}, where your code may block. The other methods block at most until the call's
+ * deadline and throw a {@link RegistryException} on failure. An interrupted thread gets {@code OutcomeUnknown} and
+ * keeps its interrupt flag.
  *
- * <p>Safe for use by many threads. One client for each process is enough.
+ * <p>Failed calls are retried on other nodes within the deadline ({@link CallConfig}). While the registry is
+ * unavailable, discovery falls back to cached results ({@link KeptConfig}).
+ *
+ * <p>Thread-safe. One client per process is enough.
  */
 public final class RegistryClient implements AutoCloseable {
 
@@ -54,29 +57,34 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * A client of the nodes at these addresses, with the default configuration. Nothing is sent yet: the registry may
-     * come up later.
+     * Creates a client for these nodes with the default configuration. Connections open on first use, so the registry
+     * need not be running yet.
      *
-     * @param registries {@code HOST:PORT}, one or several in each text, separated by commas
-     * @throws InvalidArgument where one of them is no address
+     * @param registries {@code HOST:PORT} addresses; each string may list several, separated by commas
+     * @throws InvalidArgument if an address is invalid
      */
     public static RegistryClient connect(String... registries) {
         return connect(RegistryClientConfig.defaults().withRegistries(registries));
     }
 
-    /** A client as configured. Nothing is sent yet: the registry may come up later. */
+    /**
+     * Creates a client with the given configuration. Connections open on first use, so the registry need not be running
+     * yet.
+     */
     public static RegistryClient connect(RegistryClientConfig config) {
         return new RegistryClient(ClientRuntime.start(config));
     }
 
-    // ------------------------------------------------------------ registering
+    // ------------------------------------------------------------ registration
 
     /**
      * Registers an instance and keeps it registered; see {@link #register(Instance, List, RegistrationListener)}.
      *
-     * @param address where callers reach it, {@code HOST:PORT}
-     * @param tags IRIs, statements {@code <s> <p> <o>}, or names
-     * @throws InvalidArgument where one of the texts is not what it should be, a tag with its index
+     * @param address the {@code HOST:PORT} at which callers reach the instance
+     * @param tags IRIs, statements ({@code <s>
+     *
+     * <p> <o>}) or names
+     * @throws InvalidArgument if the address or a tag is invalid; the error gives the tag's index
      */
     public Registration register(String serviceName, String address, String... tags) {
         return register(
@@ -90,27 +98,29 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Registers an instance under its name and all tags, and keeps it registered until the registration or this client is
-     * closed. Where this throws, nothing is kept.
+     * Registers an instance under its service name and tags, and keeps it registered until the registration or this
+     * client is closed. If this method throws, the client abandons the registration.
      *
-     * @throws RegistryException where the registry did not take it within {@code call.writeTimeout}
-     * @throws IllegalStateException where this client keeps the instance already
+     * @throws RegistryException if the registry does not accept it within {@code call.writeTimeout}
+     * @throws IllegalStateException if this client has already registered the instance, or has reached
+     *     {@code lease.registrationsMax}
      */
     public Registration register(Instance instance, List<Tag> tags, RegistrationListener listener) {
         return runtime.awaitWrite(registered(instance, tags, listener));
     }
 
-    /** Without blocking, {@link #register(Instance, List, RegistrationListener)}. */
+    /** Asynchronous version of {@link #register(Instance, List, RegistrationListener)}. */
     public CompletionStage<Registration> registerAsync(
             Instance instance, List<Tag> tags, RegistrationListener listener) {
         return runtime.callbacks().on(registered(instance, tags, listener));
     }
 
     /**
-     * Keeps an instance registered from when the registry can be reached, which may be later; returns at once. The
-     * listener, or {@link Registration#registered}, tells when it is.
+     * Registers an instance in the background and keeps it registered. Returns immediately and retries until the
+     * registry is reachable. The listener and {@link Registration#registered} report success.
      *
-     * @throws IllegalStateException where this client keeps the instance already
+     * @throws IllegalStateException if this client has already registered the instance, or has reached
+     *     {@code lease.registrationsMax}
      */
     public Registration keepRegistered(Instance instance, List<Tag> tags, RegistrationListener listener) {
         return runtime.keeper().keep(instance, tags, listener);
@@ -131,15 +141,16 @@ public final class RegistryClient implements AutoCloseable {
     // ------------------------------------------------------------ discovery
 
     /**
-     * The live instances of a service.
+     * Returns the live instances of a service.
      *
-     * @throws RegistryException InvalidServiceName; NoPeersAvailable where there is none
+     * @throws RegistryException {@code InvalidServiceName} if the name is invalid; {@code NoPeersAvailable} if the
+     *     service has no live instance
      */
     public ServicePeers discover(String serviceName) {
         return runtime.awaitRead(discovered(serviceName));
     }
 
-    /** Without blocking, {@link #discover(String)}. */
+    /** Asynchronous version of {@link #discover(String)}. */
     public CompletionStage<ServicePeers> discoverAsync(String serviceName) {
         return runtime.callbacks().on(discovered(serviceName));
     }
@@ -150,53 +161,53 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * The live instances under each of the tags.
+     * Returns the live instances registered under each tag, without inference.
      *
-     * @param tags IRIs, statements, or names; the answer spells them as they are spelt here
-     * @throws RegistryException InvalidArgument where one is no tag, with its index; NoPeersAvailable where no tag has a
-     *     live instance
+     * @param tags IRIs, statements or names; the result uses the same spelling
+     * @throws RegistryException {@code InvalidArgument}, with the index, if a tag is invalid; {@code NoPeersAvailable}
+     *     if no tag has a live instance
      */
     public TagPeers tagDiscover(List<String> tags) {
         return runtime.awaitRead(tagDiscovered(tags));
     }
 
-    /** The live instances under each of the tags; see {@link #tagDiscover(List)}. */
+    /** Returns the live instances registered under each tag; see {@link #tagDiscover(List)}. */
     public TagPeers tagDiscover(String... tags) {
         return tagDiscover(List.of(tags));
     }
 
-    /** Without blocking, {@link #tagDiscover(List)}. */
+    /** Asynchronous version of {@link #tagDiscover(List)}. */
     public CompletionStage<TagPeers> tagDiscoverAsync(List<String> tags) {
         return runtime.callbacks().on(tagDiscovered(tags));
     }
 
     private CompletableFuture<TagPeers> tagDiscovered(List<String> tags) {
         List<String> asked = List.copyOf(tags);
-        Tag.parseAll("serviceTags", asked); // refuses what the registry would refuse, without asking it
+        Tag.parseAll("serviceTags", asked); // rejects invalid tags without a round trip
         return runtime.kept().answer(new LookupQuery.Tagged(asked));
     }
 
     /**
-     * What a pattern asks for or a kind of it, inferred by the registry and explained.
+     * Finds the live instances whose tags match a pattern or something more specific. The registry does the inference
+     * and explains each match. If nothing matches, the result is empty.
      *
      * @param pattern a concept IRI, or a statement whose terms may be {@code *}
-     * @throws RegistryException InvalidArgument where the text is no pattern; finding nothing is an answer without
-     *     matches
+     * @throws RegistryException {@code InvalidArgument} if the pattern is invalid
      */
     public SemanticAnswer semanticDiscover(String pattern) {
         return semanticDiscover(MatchQuery.of(TagPattern.parse(pattern)).explained(), Optional.empty());
     }
 
     /**
-     * The live instances whose tags answer a query by meaning, inferred by the registry.
+     * Finds the live instances whose tags match a semantic query. The registry does the inference.
      *
-     * @param near the instances nearest to this place come first
+     * @param near if present, the instances nearest to this locality come first
      */
     public SemanticAnswer semanticDiscover(MatchQuery query, Optional<Locality> near) {
         return runtime.awaitRead(semanticDiscovered(query, near));
     }
 
-    /** Without blocking, {@link #semanticDiscover(MatchQuery, Optional)}. */
+    /** Asynchronous version of {@link #semanticDiscover(MatchQuery, Optional)}. */
     public CompletionStage<SemanticAnswer> semanticDiscoverAsync(MatchQuery query, Optional<Locality> near) {
         return runtime.callbacks().on(semanticDiscovered(query, near));
     }
@@ -205,12 +216,13 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.kept().answer(new LookupQuery.Meant(query, near));
     }
 
-    // ------------------------------------------------------------ watching
+    // ------------------------------------------------------------ watches
 
     /**
-     * Who is found under tags, now and whenever it changes, until the watch is closed.
+     * Watches the instances registered under tags. The listener receives the current result and every change until the
+     * watch is closed.
      *
-     * @throws InvalidArgument where one is no tag, with its index
+     * @throws InvalidArgument if a tag is invalid; the error gives its index
      */
     public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
         List<String> asked = List.copyOf(tags);
@@ -219,7 +231,10 @@ public final class RegistryClient implements AutoCloseable {
                 runtime.loops(), runtime.callbacks(), new WatchedTarget.Tags(asked), WatchUpdate::tags, listener);
     }
 
-    /** Who is found by meaning, inferred by the registry, now and whenever it changes, until the watch is closed. */
+    /**
+     * Watches a semantic query that the registry evaluates. The listener receives the current result and every change
+     * until the watch is closed.
+     */
     public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
         return Watch.telling(
                 runtime.loops(),
@@ -229,33 +244,33 @@ public final class RegistryClient implements AutoCloseable {
                 listener);
     }
 
-    /** The ontologies under which the registry infers. */
+    /** Returns the API for managing the registry's ontologies. */
     public RegistryOntologies ontologies() {
         return new RegistryOntologies(runtime);
     }
 
-    /** The tokens with which callers show what they may do. */
+    /** Returns the API for managing access tokens. */
     public RegistryTokens tokens() {
         return new RegistryTokens(runtime);
     }
 
-    /** An order of instances by their nearness to a place; equally near ones in random order. */
+    /** Returns a sorter that orders instances by proximity to a locality. */
     public Nearness near(Locality here) {
         return new Nearness(here, runtime.random());
     }
 
     /**
-     * A page of the registered entries, service names and tags alike, in the order of their UTF-8 bytes.
+     * Returns a page of the registered entries (service names and tags), sorted by their UTF-8 bytes.
      *
-     * @param prefix only entries that begin so
-     * @param limit most entries in the page
-     * @param cursor {@link NamesPage#nextCursor} of the page before
+     * @param prefix returns only entries that start with it
+     * @param limit maximum number of entries in the page
+     * @param cursor {@link NamesPage#nextCursor} of the previous page
      */
     public NamesPage serviceNames(Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
         return runtime.awaitRead(namesPage(prefix, limit, cursor));
     }
 
-    /** Without blocking, {@link #serviceNames}. */
+    /** Asynchronous version of {@link #serviceNames}. */
     public CompletionStage<NamesPage> serviceNamesAsync(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
         return runtime.callbacks().on(namesPage(prefix, limit, cursor));
@@ -267,15 +282,16 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * All registered entries as one page, fetched in several calls, of {@code inference.callTimeout} each.
+     * Returns all registered entries as one page. Makes several calls, each limited by {@code inference.callTimeout}
+     * and together by {@code inference.timeout}.
      *
-     * @throws RegistryException RegistryFault where there are more than {@code inference.entriesMax}
+     * @throws RegistryException {@code RegistryFault} if there are more than {@code inference.entriesMax} entries
      */
     public NamesPage allNames() {
         return runtime.awaitQuery(everyName());
     }
 
-    /** Without blocking, {@link #allNames}. */
+    /** Asynchronous version of {@link #allNames}. */
     public CompletionStage<NamesPage> allNamesAsync() {
         return runtime.callbacks().on(everyName());
     }
@@ -286,19 +302,20 @@ public final class RegistryClient implements AutoCloseable {
                 runtime.guard(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
     }
 
-    // ------------------------------------------------------------ single calls
+    // ------------------------------------------------------------ low-level calls
 
     /**
-     * Registers once, without keeping the lease: for tools, and for those who send heartbeats themselves.
+     * Registers an instance once, without renewing its lease. Meant for tools and for callers that send their own
+     * heartbeats.
      *
-     * @param request with a generation of its own, so that repetitions of the call are one registration; where it has
-     *     none, the registry chooses one for each
+     * @param request should carry a generation, so that retries count as one registration; otherwise the registry
+     *     assigns a new generation to each attempt
      */
     public LeaseGrant advertise(RegisterRequest request) {
         return runtime.awaitWrite(advertised(request));
     }
 
-    /** Without blocking, {@link #advertise}. */
+    /** Asynchronous version of {@link #advertise}. */
     public CompletionStage<LeaseGrant> advertiseAsync(RegisterRequest request) {
         return runtime.callbacks().on(advertised(request));
     }
@@ -307,12 +324,12 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.guard().write((node, context) -> node.advertise(request, context));
     }
 
-    /** Renews leases once. Registrations that this client keeps need none. */
+    /** Renews leases once. A {@link Registration} is renewed automatically and does not need this. */
     public HeartbeatResult heartbeat(List<LeaseRef> leases) {
         return runtime.awaitWrite(beaten(leases));
     }
 
-    /** Without blocking, {@link #heartbeat}. */
+    /** Asynchronous version of {@link #heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeatAsync(List<LeaseRef> leases) {
         return runtime.callbacks().on(beaten(leases));
     }
@@ -323,16 +340,16 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Deregisters an instance, of whatever client; of an unknown one, done.
+     * Deregisters an instance, whichever client registered it. Succeeds if the instance is unknown.
      *
-     * @param lease its generation, or 0 for the present one
-     * @throws RegistryException StaleGeneration where a newer one is registered
+     * @param lease the instance and its generation; generation 0 means the current one
+     * @throws RegistryException {@code StaleGeneration} if a newer generation is registered
      */
     public void deregister(LeaseRef lease) {
         runtime.awaitWrite(deregistered(lease));
     }
 
-    /** Without blocking, {@link #deregister}. */
+    /** Asynchronous version of {@link #deregister}. */
     public CompletionStage<Void> deregisterAsync(LeaseRef lease) {
         return runtime.callbacks().on(deregistered(lease));
     }
@@ -342,15 +359,16 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * An operator's word on an instance: it stands over what the instance says of itself, also when that registers again.
+     * Overrides an instance's status. The override takes precedence over the status that the instance reports, even
+     * after it registers again.
      *
-     * @throws RegistryException NotFound
+     * @throws RegistryException {@code NotFound} if the instance is not registered
      */
     public void setStatus(InstanceId instance, InstanceStatus status, Optional<String> reason) {
         runtime.awaitWrite(statusSet(instance, status, reason));
     }
 
-    /** Without blocking, {@link #setStatus}. */
+    /** Asynchronous version of {@link #setStatus}. */
     public CompletionStage<Void> setStatusAsync(InstanceId instance, InstanceStatus status, Optional<String> reason) {
         return runtime.callbacks().on(statusSet(instance, status, reason));
     }
@@ -359,59 +377,61 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.guard().write((node, context) -> node.setStatus(instance, status, reason, context));
     }
 
-    // ------------------------------------------------------------ the cluster
+    // ------------------------------------------------------------ cluster
 
-    /** The nodes of the registry, as the node that answers sees them. */
+    /** Returns the cluster's members as seen by the responding node. */
     public List<Member> members() {
         return runtime.awaitRead(runtime.guard().read(RegistryNode::members));
     }
 
-    /** Without blocking, {@link #members}. */
+    /** Asynchronous version of {@link #members}. */
     public CompletionStage<List<Member>> membersAsync() {
         return runtime.callbacks().on(runtime.guard().read(RegistryNode::members));
     }
 
-    /** The ids of the nodes that own a tag, first owner first. */
+    /** Returns the ids of the nodes that own a tag, first owner first. */
     public List<String> owners(String tag) {
         return runtime.awaitRead(runtime.guard().read((node, context) -> node.owners(tag, context)));
     }
 
-    /** Without blocking, {@link #owners}. */
+    /** Asynchronous version of {@link #owners}. */
     public CompletionStage<List<String>> ownersAsync(String tag) {
         return runtime.callbacks().on(runtime.guard().read((node, context) -> node.owners(tag, context)));
     }
 
-    /** What the node that answers says of itself. */
+    /** Returns the status of the responding node. */
     public NodeStatus status() {
         return runtime.awaitRead(runtime.guard().read(RegistryNode::status));
     }
 
-    /** Without blocking, {@link #status}. */
+    /** Asynchronous version of {@link #status}. */
     public CompletionStage<NodeStatus> statusAsync() {
         return runtime.callbacks().on(runtime.guard().read(RegistryNode::status));
     }
 
-    /** The clock by which it counts time, in nanoseconds since whenever; never goes back. */
+    /** Returns the client's monotonic clock, in nanoseconds from an arbitrary origin. */
     public LongSupplier nanos() {
         return runtime.nanos();
     }
 
-    /** Runs a task after a delay, on the thread of listeners and in turn with them; not once the client is closed. */
+    /** Runs a task on the callback thread after a delay. The task does not run once the client is closed. */
     public void after(Duration delay, Runnable task) {
         runtime.loops().after(delay, runtime.callbacks().coalesced(runtime.timer(), task)::ask);
     }
 
-    /** What this client has done so far: attempts, repetitions, rejections, kept answers. */
+    /** Returns a snapshot of this client's counters: attempts, retries, rejections and cache use. */
     public CallCounters counters() {
         return runtime.counters();
     }
 
-    // ------------------------------------------------------------ end
+    // ------------------------------------------------------------ shutdown
 
     /**
-     * Closes this client when the JVM is told to end (SIGTERM, SIGINT, {@code System.exit}), so that its instances are
-     * deregistered first. Shutdown hooks run at the same time as each other: one that also stops the service's own server
-     * should call {@link #close} before it does, instead.
+     * Installs a shutdown hook that closes this client, so that its instances are deregistered when the JVM exits
+     * (SIGTERM, SIGINT, {@code System.exit}).
+     *
+     * <p>Shutdown hooks run concurrently. If you have a hook that stops your server, call {@link #close} at the start
+     * of that hook instead, or use {@link #closeOnShutdown(Duration, Runnable)}.
      */
     public RegistryClient closeOnShutdown() {
         runtime.closeOnShutdown();
@@ -419,12 +439,12 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Has the service end in the right order when the JVM is told to end: deregisters its instances, waiting no longer than
-     * {@code lease.closeTimeout}; waits, while the service still serves those who have not heard of it; stops the service;
-     * closes this client. No other shutdown hook should stop the service: hooks run at the same time.
+     * Installs a shutdown hook that stops the service gracefully. The hook deregisters the instances (waiting up to
+     * {@code lease.closeTimeout}), keeps serving for {@code drain}, stops the service, and closes this client. No other
+     * hook should stop the service, because hooks run concurrently.
      *
-     * @param drain how long callers have to turn to others
-     * @param stopService closes the service's ports and ends its threads
+     * @param drain time for callers to switch to other instances
+     * @param stopService closes the service's ports and stops its threads
      */
     public RegistryClient closeOnShutdown(Duration drain, Runnable stopService) {
         runtime.closeOnShutdown(drain, stopService);
@@ -432,8 +452,8 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Deregisters what this client has registered, waiting no longer than {@code lease.closeTimeout}, and only then
-     * closes the connections. Calls that are under way fail. May be called again.
+     * Deregisters this client's instances, waiting up to {@code lease.closeTimeout}, and then closes the connections.
+     * Calls in flight fail. Idempotent.
      */
     @Override
     public void close() {

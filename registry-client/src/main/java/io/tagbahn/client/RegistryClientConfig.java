@@ -10,14 +10,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything about a {@link RegistryClient} that can be chosen.
+ * The configuration of a {@link RegistryClient}. Immutable: start from {@link #defaults} and use the {@code with...}
+ * methods.
  *
- * @param registries public addresses of nodes, 1..64; any node answers for the whole registry
- * @param caller name of the service that calls, for the registry's quotas and metrics
- * @param token shown with every call
- * @param tls of the connections to the nodes; absent where they are plain
- * @param trace to which calls belong
- * @param kept what is done with answers once they were given
+ * @param registries 1 to 64 client addresses of registry nodes; any node can serve any request
+ * @param caller name of the calling service, used for the registry's quotas and metrics
+ * @param token supplies the access token sent with every call
+ * @param call timeouts and retries
+ * @param lease registrations and leases
+ * @param connection connections to the nodes
+ * @param inference client-side inference
+ * @param nodes node discovery and selection
+ * @param kept the discovery cache
+ * @param tls TLS settings; empty for plaintext connections
+ * @param trace supplies the trace context of each call
  */
 public record RegistryClientConfig(
         List<HostPort> registries,
@@ -32,19 +38,19 @@ public record RegistryClientConfig(
         Optional<TlsConfig> tls,
         TraceSource trace) {
 
-    /** Where a node listens that was told nothing else. */
+    /** A local node's default address. */
     public static final HostPort REGISTRY_DEFAULT = HostPort.parse("127.0.0.1:21300");
 
     private static final int REGISTRIES_MAX = 64;
 
-    /** @throws io.tagbahn.model.InvalidArgument where the caller's name is not allowed */
+    /** @throws io.tagbahn.model.InvalidArgument if the caller name is invalid */
     public RegistryClientConfig {
         registries = List.copyOf(new LinkedHashSet<>(registries));
-        Ranges.check("registries (their number)", registries.size(), 1, REGISTRIES_MAX);
-        context(caller, Optional.empty(), Optional.empty()); // checks the name
+        Ranges.check("number of registries", registries.size(), 1, REGISTRIES_MAX);
+        context(caller, Optional.empty(), Optional.empty()); // validates the name
     }
 
-    /** A node on this machine, and everything else as it usually fits. */
+    /** Returns a configuration for {@link #REGISTRY_DEFAULT} with default settings, no token and no TLS. */
     public static RegistryClientConfig defaults() {
         return new RegistryClientConfig(
                 List.of(REGISTRY_DEFAULT),
@@ -61,9 +67,9 @@ public record RegistryClientConfig(
     }
 
     /**
-     * The addresses in a text such as {@code node1:21300,node2:21300}.
+     * Parses comma-separated addresses such as {@code node1:21300,node2:21300}.
      *
-     * @throws io.tagbahn.model.InvalidArgument where one of them is no address
+     * @throws io.tagbahn.model.InvalidArgument if an address is invalid
      */
     public static List<HostPort> parseRegistries(String... registries) {
         return Arrays.stream(registries)
@@ -73,7 +79,7 @@ public record RegistryClientConfig(
                 .toList();
     }
 
-    /** What a call that begins now says of itself, whichever it is. */
+    /** Returns the context of a new call, with the current token and trace parent. */
     CallContext context() {
         return context(caller, token.token(), trace.traceParent());
     }
@@ -96,7 +102,11 @@ public record RegistryClientConfig(
                 registries, Optional.of(newCaller), token, call, lease, connection, inference, nodes, kept, tls, trace);
     }
 
-    /** @throws io.tagbahn.model.InvalidArgument where the text can't be a token */
+    /**
+     * Returns a copy that sends this token with every call.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if the token is malformed
+     */
     public RegistryClientConfig withToken(String newToken) {
         return withToken(TokenSource.of(newToken));
     }
@@ -136,13 +146,13 @@ public record RegistryClientConfig(
                 registries, caller, token, call, lease, connection, inference, nodes, newKept, tls, trace);
     }
 
-    /** Encrypts the connections to the nodes. */
+    /** Returns a copy that connects to the nodes with TLS. */
     public RegistryClientConfig withTls(TlsConfig newTls) {
         return new RegistryClientConfig(
                 registries, caller, token, call, lease, connection, inference, nodes, kept, Optional.of(newTls), trace);
     }
 
-    /** Has calls be parts of traces. */
+    /** Returns a copy that propagates trace context from this source. */
     public RegistryClientConfig withTrace(TraceSource newTrace) {
         return new RegistryClientConfig(
                 registries, caller, token, call, lease, connection, inference, nodes, kept, tls, newTrace);

@@ -20,9 +20,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One node of the registry, as it can be called: each method is one call of the wire API and one attempt.
+ * The calls of one registry node. Each method makes one attempt of one wire call.
  *
- * <p>The context's deadline bounds the attempt. A stage fails with a {@link io.tagbahn.model.RegistryException} only.
+ * <p>The context's deadline limits the attempt. Stages fail only with a {@link io.tagbahn.model.RegistryException}.
  */
 interface RegistryNode {
 
@@ -50,11 +50,11 @@ interface RegistryNode {
 
     CompletionStage<NodeStatus> status(CallContext context);
 
-    /** The same node, for what tags mean. */
+    /** Returns this node's semantic, watch and ontology calls. */
     SemanticNode meaning();
 
     AccessNode access();
 
-    /** Fails the calls in flight and frees the connection; bounded, and may be called again. */
+    /** Fails the calls in flight and closes the connections. Idempotent; returns in bounded time. */
     void close();
 }

@@ -13,15 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The ontologies of a registry: documents that all its nodes hold, and under which it answers questions by meaning.
+ * Manages the registry's ontologies: the documents, replicated to every node, that semantic queries are evaluated
+ * against. Obtain it from {@link RegistryClient#ontologies}. Thread-safe.
  *
  * <pre>{@code
- * registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/obras"), Path.of("obras.ttl")));
+ * registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/shop"), Path.of("shop.ttl")));
  * }</pre>
  */
 public final class RegistryOntologies {
 
-    /** A large document takes a while to read and compile, on every node. */
+    /** Every node needs time to parse and compile a large document. */
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
     private final ClientRuntime runtime;
@@ -36,31 +37,31 @@ public final class RegistryOntologies {
         this.timeout = timeout;
     }
 
-    /** The same, with another deadline for each call; 60 s by default. */
+    /** Returns a copy with a different deadline per call. The default is 60 s. */
     public RegistryOntologies withTimeout(Duration newTimeout) {
         return new RegistryOntologies(runtime, newTimeout);
     }
 
     /**
-     * Puts a document into force, in place of what there was under its IRI.
+     * Uploads and activates a document, replacing any document with the same IRI.
      *
-     * @throws RegistryException InvalidArgument where it is no document, with line and column where they are known
+     * @throws RegistryException {@code InvalidArgument} if the document is invalid, with line and column if known
      */
     public OntologyReceipt put(OntologyFile file) {
         return await(putting(file, false));
     }
 
-    /** Without blocking, {@link #put}. */
+    /** Asynchronous version of {@link #put}. */
     public CompletionStage<OntologyReceipt> putAsync(OntologyFile file) {
         return runtime.callbacks().on(putting(file, false));
     }
 
-    /** Says what putting a document would change, and changes nothing. */
+    /** Reports what {@link #put} would change, without changing anything. */
     public OntologyReceipt dryRun(OntologyFile file) {
         return await(putting(file, true));
     }
 
-    /** Without blocking, {@link #dryRun}. */
+    /** Asynchronous version of {@link #dryRun}. */
     public CompletionStage<OntologyReceipt> dryRunAsync(OntologyFile file) {
         return runtime.callbacks().on(putting(file, true));
     }
@@ -70,15 +71,15 @@ public final class RegistryOntologies {
     }
 
     /**
-     * A document as it was put.
+     * Returns a document as it was uploaded.
      *
-     * @throws RegistryException NotFound
+     * @throws RegistryException {@code NotFound} if no document has this IRI
      */
     public OntologyDocument get(Iri iri) {
         return await(getting(iri));
     }
 
-    /** Without blocking, {@link #get}. */
+    /** Asynchronous version of {@link #get}. */
     public CompletionStage<OntologyDocument> getAsync(Iri iri) {
         return runtime.callbacks().on(getting(iri));
     }
@@ -87,12 +88,12 @@ public final class RegistryOntologies {
         return call((node, context) -> node.meaning().getOntology(iri, context));
     }
 
-    /** All documents, in the order of their IRIs. */
+    /** Lists all documents, sorted by IRI. */
     public List<OntologyInfo> list() {
         return await(listing());
     }
 
-    /** Without blocking, {@link #list}. */
+    /** Asynchronous version of {@link #list}. */
     public CompletionStage<List<OntologyInfo>> listAsync() {
         return runtime.callbacks().on(listing());
     }
@@ -102,15 +103,15 @@ public final class RegistryOntologies {
     }
 
     /**
-     * Takes a document out of force.
+     * Removes a document.
      *
-     * @throws RegistryException NotFound
+     * @throws RegistryException {@code NotFound} if no document has this IRI
      */
     public void remove(Iri iri) {
         await(removing(iri));
     }
 
-    /** Without blocking, {@link #remove}. */
+    /** Asynchronous version of {@link #remove}. */
     public CompletionStage<Void> removeAsync(Iri iri) {
         return runtime.callbacks().on(removing(iri));
     }

@@ -12,9 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The tokens with which callers show what they may do. All of this needs one that may operate and has no limits.
+ * Manages access tokens. Every method requires an unrestricted token with the operate permission. Obtain it from
+ * {@link RegistryClient#tokens}. Thread-safe.
  *
- * <p>Methods without {@code Async} block for {@code call.writeTimeout} at most and throw a {@link RegistryException}.
+ * <p>Methods without {@code Async} block for at most {@code call.writeTimeout} and throw a {@link RegistryException} on
+ * failure.
  */
 public final class RegistryTokens {
 
@@ -24,12 +26,15 @@ public final class RegistryTokens {
         this.runtime = runtime;
     }
 
-    /** Makes a token; its text is in the answer, and nowhere else. A repeated attempt may leave one that nobody has. */
+    /**
+     * Creates a token. Its secret is returned only here and cannot be retrieved later. A retried attempt may leave an
+     * extra token whose secret nobody has.
+     */
     public NewToken create(TokenRequest request) {
         return runtime.awaitWrite(creating(request));
     }
 
-    /** Without blocking, {@link #create}. */
+    /** Asynchronous version of {@link #create}. */
     public CompletionStage<NewToken> createAsync(TokenRequest request) {
         return runtime.callbacks().on(creating(request));
     }
@@ -38,12 +43,12 @@ public final class RegistryTokens {
         return call((node, context) -> node.access().createToken(request, context));
     }
 
-    /** All tokens that are known, those that were revoked lately among them. */
+    /** Lists all tokens, including recently revoked ones. */
     public List<TokenInfo> list() {
         return runtime.awaitWrite(listing());
     }
 
-    /** Without blocking, {@link #list}. */
+    /** Asynchronous version of {@link #list}. */
     public CompletionStage<List<TokenInfo>> listAsync() {
         return runtime.callbacks().on(listing());
     }
@@ -55,14 +60,14 @@ public final class RegistryTokens {
     /**
      * Revokes a token.
      *
-     * @return the nodes that could not be told at once: they refuse it when they have heard of it
-     * @throws RegistryException NotFound
+     * @return the nodes that could not be notified immediately; they accept the token until the revocation reaches them
+     * @throws RegistryException {@code NotFound} if no token has this id
      */
     public List<String> revoke(String id) {
         return runtime.awaitWrite(revoking(id));
     }
 
-    /** Without blocking, {@link #revoke}. */
+    /** Asynchronous version of {@link #revoke}. */
     public CompletionStage<List<String>> revokeAsync(String id) {
         return runtime.callbacks().on(revoking(id));
     }

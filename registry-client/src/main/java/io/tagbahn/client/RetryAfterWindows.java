@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The times for which the registry has asked to be left alone (RETRY_AFTER). What it rejected a call for holds for all that
- * are as critical or less, but not for those that are more so: they may well be served.
+ * Tracks the pauses that the registry has requested with {@code RETRY_AFTER}. A pause applies to calls of the same or
+ * lower criticality; more critical calls may still be served.
  */
 final class RetryAfterWindows {
 
-    /** Longer is not obeyed by other calls than the one that it was said to: one node may be mistaken. */
+    /** Cap on the pause of calls other than the rejected one, because a single node may be wrong. */
     static final Duration MAX = Duration.ofSeconds(10);
 
     private final LongSupplier nanos;
@@ -33,7 +33,7 @@ final class RetryAfterWindows {
         }
     }
 
-    /** How long a call has to wait; absent where it need not. */
+    /** Returns how long a call must wait, or empty if it need not. */
     synchronized Optional<Duration> left(Criticality criticality) {
         Long until = untilNanos.get(criticality);
         long left = until == null ? 0 : until - nanos.getAsLong();

@@ -5,13 +5,13 @@ import io.tagbahn.model.Freshness;
 import java.util.List;
 
 /**
- * What a query by meaning has found.
+ * The result of a semantic query.
  *
- * @param matches best first: by degree, then distance, then tag; empty where nothing matches
- * @param ontologyVersion identifies the set of ontologies that answered
- * @param degraded true where the registry said that its answers may be incomplete or stale
- * @param diagnostics for people: unknown terms, near misses
- * @param freshness how old the answer is
+ * @param matches best first: by degree, then distance, then tag; empty if nothing matches
+ * @param ontologyVersion identifies the set of ontologies used
+ * @param degraded whether the result may be incomplete or stale
+ * @param diagnostics human-readable hints, such as unknown terms and near misses
+ * @param freshness the age of the result
  */
 public record SemanticAnswer(
         List<SemanticMatch> matches,
@@ -25,13 +25,13 @@ public record SemanticAnswer(
         diagnostics = List.copyOf(diagnostics);
     }
 
-    /** An answer to this very call. */
+    /** Creates a fresh result. */
     public SemanticAnswer(
             List<SemanticMatch> matches, String ontologyVersion, boolean degraded, List<String> diagnostics) {
         this(matches, ontologyVersion, degraded, diagnostics, Freshness.NOW);
     }
 
-    /** The same, handed out later. */
+    /** Returns a copy for serving from a cache. */
     SemanticAnswer aged(boolean newDegraded, Freshness newFreshness) {
         return new SemanticAnswer(matches, ontologyVersion, newDegraded, diagnostics, newFreshness);
     }

@@ -7,13 +7,14 @@ import io.tagbahn.model.Match;
 import java.util.List;
 
 /**
- * A registered tag that answers a query by meaning, why it does, and who carries it.
+ * A registered tag that matches a semantic query, with the reason and its instances.
  *
- * @param tag in canonical spelling
- * @param distance fewest axiom steps between what was asked and the tag; equivalences count 0
- * @param explanation the axioms on that path, one an entry, in N-Triples terms, from what was asked to the tag; empty
- *     where the terms are identical, and where no explanation was asked for
- * @param instances live ones, at least one
+ * @param tag the tag in canonical spelling
+ * @param degree how the tag relates to the query
+ * @param distance fewest axiom steps from the query to the tag; equivalences count as 0
+ * @param explanation the axioms on the path from the query to the tag, one per element, in N-Triples terms; empty if
+ *     the terms are identical or no explanation was requested
+ * @param instances the live instances; at least one
  */
 public record SemanticMatch(
         String tag, Degree degree, int distance, List<String> explanation, List<Instance> instances) {

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** One node of the registry, as it can be called for what tags mean; in all else as a {@link RegistryNode}. */
+/** The semantic, watch and ontology calls of one registry node. Follows the contract of {@link RegistryNode}. */
 interface SemanticNode {
 
     CompletionStage<SemanticAnswer> semanticDiscover(MatchQuery query, Optional<Locality> near, CallContext context);
 
-    /** @param wait for a change where there is none */
+    /** @param wait how long the node waits for a change if there is none yet */
     CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context);
 
-    /** @param token of the answer that the caller has */
+    /** @param token identifies the result that the caller already has */
     CompletionStage<WatchUpdate> watch(
             WatchedTarget target, Optional<String> token, Duration wait, CallContext context);
 

@@ -6,11 +6,11 @@ import io.tagbahn.model.Instance;
 import java.util.List;
 
 /**
- * The live instances of a service.
+ * The live instances of a service ("peers" here means instances, not registry nodes).
  *
- * @param instances at least one, in no particular order ({@link RegistryClient#near} gives them one)
- * @param degraded true where the answer may be incomplete or stale
- * @param freshness how old the answer is
+ * @param instances at least one, in no particular order; sort them with {@link RegistryClient#near}
+ * @param degraded whether the result may be incomplete or stale
+ * @param freshness the age of the result
  */
 public record ServicePeers(List<Instance> instances, boolean degraded, Freshness freshness) {
 
@@ -18,7 +18,7 @@ public record ServicePeers(List<Instance> instances, boolean degraded, Freshness
         instances = List.copyOf(instances);
     }
 
-    /** An answer to this very call. */
+    /** Creates a fresh result. */
     public ServicePeers(List<Instance> instances, boolean degraded) {
         this(instances, degraded, Freshness.NOW);
     }

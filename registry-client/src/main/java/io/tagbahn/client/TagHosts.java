@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The hosts of many tags, asked for batch after batch. */
+/** Looks up the instances of many tags in sequential batches. */
 final class TagHosts {
 
     private final ClientRuntime runtime;
@@ -23,7 +23,7 @@ final class TagHosts {
         this.deadline = deadline;
     }
 
-    /** Tags in parts that fit into one call each. */
+    /** Splits tags into batches that each fit in one call. */
     static List<List<String>> parts(ClientRuntime runtime, List<String> tags) {
         return TagParts.splitTexts(
                 tags,
@@ -51,7 +51,7 @@ final class TagHosts {
                         return CompletableFuture.completedFuture(new TagPeers(Map.of(), false));
                     }
                     if (cause instanceof InvalidArgument && tags.size() > 1) {
-                        // The tags are the registry's own: it is their number, or the answer's size, that it refuses.
+                        // The tags came from the registry and are valid, so the batch or its response is too large.
                         List<String> first = tags.subList(0, tags.size() / 2);
                         List<String> second = tags.subList(tags.size() / 2, tags.size());
                         return batch(first)

@@ -7,23 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** A list of tags in parts that each fit into one call. */
+/** Splits a list of tags into parts that each fit in one call. */
 final class TagParts {
 
-    /** Room that is left in a frame for all but tags: the instance with its metadata, the context, the envelope. */
+    /** Frame space reserved for everything but tags: the instance and its metadata, the context, and the envelope. */
     static final int RESERVED_BYTES = 256 * 1024;
 
-    /** What a string takes on the wire besides its characters, at most. */
+    /** Maximum wire overhead of one string. */
     private static final int STRING_OVERHEAD_BYTES = 5;
 
     private TagParts() {}
 
-    /** Splits the tags in their order; at least one part, which may be empty, and each with at least one tag otherwise. */
+    /** Splits tags, preserving their order. An empty list yields one empty part; otherwise no part is empty. */
     static List<List<Tag>> split(List<Tag> tags, int tagsMax, int frameBytesMax) {
         return split(tags, tagsMax, frameBytesMax, Tag::spelling);
     }
 
-    /** The same for texts, as discovery sends them. */
+    /** Like {@link #split(List, int, int)}, for the tag strings of a discovery call. */
     static List<List<String>> splitTexts(List<String> texts, int textsMax, int frameBytesMax) {
         return split(texts, textsMax, frameBytesMax, text -> text);
     }

@@ -31,19 +31,19 @@ import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
 import org.apache.thrift.protocol.TCompactProtocol;
 
-/** Kept answers as bytes: questions and answers in the form that they have on the wire. */
+/** Encodes cached queries and results, using their Thrift wire types. */
 final class ThriftCacheCodec {
 
     private static final int NAMED = 1;
     private static final int TAGGED = 2;
     private static final int MEANT = 3;
 
-    /** Longer is no answer that was ever kept. */
+    /** No cached result is larger than this. */
     private static final int PART_BYTES_MAX = 256 << 20;
 
     private ThriftCacheCodec() {}
 
-    /** @param nowMillis since 1970: ages are of no use to a later process */
+    /** @param nowMillis epoch time, used to store ages as timestamps that a later process can interpret */
     static byte[] toBytes(List<Good<?>> answers, long nowMillis) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
@@ -72,7 +72,7 @@ final class ThriftCacheCodec {
                     toWire((SemanticAnswer) good.answer(), meant.query().explain()),
                     out);
         } else {
-            throw new IllegalArgumentException("no such question: " + question);
+            throw new IllegalArgumentException("unknown query type: " + question);
         }
     }
 
@@ -89,7 +89,7 @@ final class ThriftCacheCodec {
             out.writeInt(bytes.length);
             out.write(bytes);
         } catch (TException e) {
-            throw new IOException("an answer can't be written", e);
+            throw new IOException("cannot encode a cache entry", e);
         }
     }
 
@@ -119,7 +119,7 @@ final class ThriftCacheCodec {
         return instances.stream().map(WireInstance::toPeer).toList();
     }
 
-    /** @throws IOException where the bytes are not what {@link #toBytes} makes; also what values refuse is that */
+    /** @throws IOException if the bytes were not produced by {@link #toBytes} or contain an invalid value */
     static List<Good<?>> fromBytes(DataInputStream in, long nowMillis) throws IOException {
         int count = in.readInt();
         List<Good<?>> answers = new ArrayList<>();
@@ -129,7 +129,7 @@ final class ThriftCacheCodec {
                 answers.add(read(in, age));
             }
         } catch (RuntimeException e) {
-            throw new IOException("answer " + answers.size() + " is none", e);
+            throw new IOException("cache entry " + answers.size() + " is invalid", e);
         }
         return answers;
     }
@@ -159,20 +159,20 @@ final class ThriftCacheCodec {
                         ThriftSemantics.fromWire(part(in, new SemanticResult())),
                         age);
             }
-            default -> throw new IOException("an answer of kind " + kind);
+            default -> throw new IOException("unknown cache entry kind " + kind);
         }
     }
 
     private static <T extends TBase<?, ?>> T part(DataInputStream in, T empty) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > PART_BYTES_MAX) {
-            throw new IOException("a part of " + length + " bytes");
+            throw new IOException("invalid struct length " + length);
         }
         byte[] bytes = in.readNBytes(length);
         try {
             new TDeserializer(new TCompactProtocol.Factory()).deserialize(empty, bytes);
         } catch (TException e) {
-            throw new IOException("a part can't be read", e);
+            throw new IOException("cannot decode a cache entry", e);
         }
         return empty;
     }

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 
-/** A node that is called over Thrift. */
+/** {@link RegistryNode} over Thrift. */
 final class ThriftNode implements RegistryNode {
 
     private final HostPort address;
@@ -54,9 +54,9 @@ final class ThriftNode implements RegistryNode {
     private final AccessNode access;
 
     /**
-     * @param rpc for calls that are answered at once
-     * @param waits for those that wait for changes: large answers, and many calls at a time, that would be in the way of
-     *     others, heartbeats above all
+     * @param rpc connection for ordinary calls
+     * @param waits connection for long polls, whose number and large responses would otherwise delay other calls,
+     *     especially heartbeats
      */
     ThriftNode(HostPort address, RpcClient rpc, RpcClient waits) {
         this.address = address;
@@ -204,7 +204,7 @@ final class ThriftNode implements RegistryNode {
         return call(rpc, method, arguments, newResult, context, value);
     }
 
-    /** A call that may wait. */
+    /** Makes a long poll. */
     <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> waiting(
             String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
         return call(waits, method, arguments, newResult, context, value);
@@ -223,7 +223,10 @@ final class ThriftNode implements RegistryNode {
         });
     }
 
-    /** Where too many calls are pending on the connection, it is this client that has no room, not the registry. */
+    /**
+     * Sends a call. Too many pending calls on the connection are reported as unreachable: the limit is this client's,
+     * and the registry is not overloaded.
+     */
     private static <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>> CompletionStage<R> sent(
             RpcClient through, String method, A arguments, Supplier<R> newResult, CallContext context) {
         return through.call(method, arguments, newResult, deadline(context))
@@ -240,15 +243,17 @@ final class ThriftNode implements RegistryNode {
         }
     }
 
-    /** A result may hold neither a value nor an error we know: then a newer node has answered with a newer error. */
+    /**
+     * Requires a value. A result with neither a value nor a known error means that a newer node sent a new error type.
+     */
     static <T> T present(@org.jspecify.annotations.Nullable T value) {
         if (value == null) {
-            throw new RegistryFault("the registry answered with neither a value nor a known error");
+            throw new RegistryFault("the registry returned neither a value nor a known error");
         }
         return value;
     }
 
     private static Duration deadline(CallContext context) {
-        return context.deadline().orElseThrow(() -> new IllegalArgumentException("a call without a deadline"));
+        return context.deadline().orElseThrow(() -> new IllegalArgumentException("the call has no deadline"));
     }
 }

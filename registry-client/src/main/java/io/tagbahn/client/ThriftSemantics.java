@@ -39,15 +39,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** What tags mean to a node that is called over Thrift. */
+/** {@link SemanticNode} over Thrift. */
 final class ThriftSemantics implements SemanticNode {
 
     private static final String GZIP = "gzip";
 
-    /** Documents above it are sent packed. */
+    /** Larger documents are sent gzip-compressed. */
     private static final int PACKED_FROM_BYTES = 64 << 10;
 
-    /** The largest document that a registry could hold. */
+    /** The largest document that a registry can store. */
     private static final int DOCUMENT_BYTES_MAX = 1 << 30;
 
     private final ThriftNode node;
@@ -127,7 +127,7 @@ final class ThriftSemantics implements SemanticNode {
             meant.near().ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
             return WatchTarget.semantic(wire);
         }
-        throw new IllegalArgumentException("no such target: " + target);
+        throw new IllegalArgumentException("unknown watch target: " + target);
     }
 
     @Override
@@ -197,7 +197,7 @@ final class ThriftSemantics implements SemanticNode {
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(document);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // nothing is written anywhere
+            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
         }
         return out.toByteArray();
     }
@@ -206,7 +206,7 @@ final class ThriftSemantics implements SemanticNode {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
             return in.readNBytes(DOCUMENT_BYTES_MAX);
         } catch (IOException e) {
-            throw new RegistryFault("the registry sent a document that is not packed as it says", e);
+            throw new RegistryFault("the registry sent a document with invalid gzip data", e);
         }
     }
 }

@@ -5,29 +5,30 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Encrypted connections to nodes. The certificate that a node shows has to be for the host that the client connects to.
+ * TLS settings for connections to registry nodes. A node's certificate must be valid for the host name or address that
+ * the client connects to.
  *
- * <p>Files are looked at again for new connections, so that they may be replaced.
+ * <p>The files may be replaced at runtime; new connections pick up the changes.
  *
- * @param authorities whose certificates are believed, as PEM; those that this Java believes where absent
- * @param certificate that this client shows to nodes that ask for one, as PEM; given together with the key
- * @param key its private key, PKCS #8 without a password, as PEM
+ * @param authorities PEM file of trusted CA certificates; if empty, the JVM's default trust store is used
+ * @param certificate PEM file of the client certificate for mutual TLS; requires {@code key}
+ * @param key PEM file of the certificate's unencrypted PKCS #8 private key
  */
 public record TlsConfig(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
 
     public TlsConfig {
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException(
-                    "certificate " + certificate + " and key " + key + " are given together, or neither is");
+                    "certificate and key must be set together, got certificate " + certificate + " and key " + key);
         }
     }
 
-    /** Believes what this Java believes, as certificates of public authorities. */
+    /** Returns settings that use the JVM's default trust store and no client certificate. */
     public static TlsConfig defaults() {
         return new TlsConfig(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Believes the certificates that an authority vouches for, and no others. */
+    /** Returns settings that trust only the CA certificates in this PEM file. */
     public static TlsConfig trusting(Path authorities) {
         return defaults().withAuthorities(authorities);
     }

@@ -17,10 +17,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a client has the token from that it shows with each call; asked for each, so that it may change meanwhile. */
+/**
+ * Supplies the access token that a client sends. It is consulted for every call, so tokens can be rotated at runtime.
+ */
 public final class TokenSource {
 
-    /** No token. */
+    /** Sends no token. */
     public static final TokenSource NONE = new TokenSource("none", Optional::empty);
 
     private static final Logger log = LoggerFactory.getLogger(TokenSource.class);
@@ -36,25 +38,30 @@ public final class TokenSource {
     }
 
     /**
-     * One token for good.
+     * Returns a source of one fixed token.
      *
-     * @throws InvalidArgument where the text can't be one
+     * @throws InvalidArgument if the token is malformed
      */
     public static TokenSource of(String token) {
         Optional<String> checked = Optional.of(checked(token));
         return new TokenSource("fixed", () -> checked);
     }
 
-    /** @param tokens asked for each call, so it should answer at once; may answer none */
+    /**
+     * Returns a source backed by a supplier.
+     *
+     * @param tokens invoked for every call, so it should not block; may return empty
+     */
     public static TokenSource from(Supplier<Optional<String>> tokens) {
         return new TokenSource("supplied", tokens);
     }
 
     /**
-     * The token in a file, which may be replaced: it is looked at again about every second.
+     * Returns a source that reads the token from a file and checks it for changes at most once a second. If a later
+     * read fails, the previous token stays in use.
      *
-     * @throws UncheckedIOException where the file can't be read now; later, the token from before is used on
-     * @throws InvalidArgument where what it holds can't be a token
+     * @throws UncheckedIOException if the file cannot be read now, or is larger than 64 KiB
+     * @throws InvalidArgument if the file's content is not a well-formed token
      */
     public static TokenSource file(Path file) {
         return file(file, System::nanoTime);
@@ -72,7 +79,7 @@ public final class TokenSource {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(token),
-                0); // says what is wrong with it
+                0); // throws if the token is malformed
         return token;
     }
 
@@ -80,13 +87,13 @@ public final class TokenSource {
         return tokens.get();
     }
 
-    /** Without the token. */
+    /** Describes the source without revealing the token. */
     @Override
     public String toString() {
         return "TokenSource[" + described + "]";
     }
 
-    /** A file, and what was in it when it was last looked at. */
+    /** A token file and the token last read from it. */
     private static final class TokenFile {
 
         private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
@@ -104,14 +111,14 @@ public final class TokenSource {
                 this.modified = Files.getLastModifiedTime(file);
                 this.token = Optional.of(read());
             } catch (IOException e) {
-                throw new UncheckedIOException("token file " + file + ": " + e, e);
+                throw new UncheckedIOException("cannot read token file " + file + ": " + e, e);
             }
             this.nextNanos = nanos.getAsLong() + LOOK_NANOS;
         }
 
         private String read() throws IOException {
             if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new IOException("it is longer than " + FILE_BYTES_MAX + " bytes");
+                throw new IOException("file is larger than " + FILE_BYTES_MAX + " bytes");
             }
             return checked(Files.readString(file, StandardCharsets.UTF_8).strip());
         }
@@ -131,10 +138,10 @@ public final class TokenSource {
                 if (!now.equals(modified)) {
                     token = Optional.of(read());
                     modified = now;
-                    log.info("a new token is read from {}", file);
+                    log.info("reloaded the token from {}", file);
                 }
             } catch (IOException | InvalidArgument e) {
-                log.debug("the token from before is used on: {} can't be read: {}", file, e.toString());
+                log.debug("cannot read {}; keeping the previous token: {}", file, e.toString());
             }
         }
     }

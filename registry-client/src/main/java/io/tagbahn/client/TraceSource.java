@@ -4,8 +4,8 @@ package io.tagbahn.client;
 import java.util.Optional;
 
 /**
- * Says to which trace a call belongs, from whatever the caller traces with; asked on the thread that calls, so it should
- * answer at once. With OpenTelemetry:
+ * Supplies the trace context of each call from the application's tracing library. It runs on the calling thread and
+ * should not block. With OpenTelemetry:
  *
  * <pre>{@code
  * TraceSource trace = () -> {
@@ -19,9 +19,9 @@ import java.util.Optional;
 @FunctionalInterface
 public interface TraceSource {
 
-    /** Calls belong to no trace. */
+    /** Propagates no trace context. */
     TraceSource NONE = Optional::empty;
 
-    /** The span that calls, in the form of W3C Trace Context; absent where there is none. */
+    /** Returns the current span as a W3C Trace Context {@code traceparent} value, or empty if there is none. */
     Optional<String> traceParent();
 }

@@ -10,13 +10,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Something that is watched until it is closed: one call after the other waits for the answer to change, at one node until
- * that fails, since another one may know of a change later and would tell what was told before. A listener that is slow is told the newest answer when it is through.
+ * A subscription to a discovery result, active until it is closed.
+ *
+ * <p>The client long-polls one node and switches only if that node fails, because another node may lag behind and
+ * report an older result. A slow listener skips intermediate results and receives the newest one.
  */
 public final class Watch implements AutoCloseable {
 
     private static final Duration WAIT = Duration.ofSeconds(30);
-    /** For the call besides its wait; twice, because a first attempt may take half of the time. */
+    /** Allowance on top of the wait. The sum is doubled, because a first attempt gets only half of the deadline. */
     private static final Duration BESIDES = Duration.ofSeconds(5);
 
     private final PollingContext loops;
@@ -28,13 +30,13 @@ public final class Watch implements AutoCloseable {
     private int failures;
     private long answeredNanos;
 
-    /** What is done with answers and errors; called by one thread at a time, and may block only where it says so. */
+    /** Receives updates and errors, from one thread at a time. Implementations must not block. */
     interface Told {
         void answer(WatchUpdate answer);
 
         void error(RegistryException error);
 
-        /** The watch was closed: nothing more may be told, not even what is on its way. */
+        /** The watch was closed: deliver nothing more, not even pending updates. */
         default void closed() {}
     }
 
@@ -45,7 +47,7 @@ public final class Watch implements AutoCloseable {
         this.answeredNanos = loops.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
     }
 
-    /** A watch that tells a listener. */
+    /** Starts a watch that notifies a listener. */
     static <A> Watch telling(
             PollingContext loops,
             Callbacks callbacks,
@@ -111,7 +113,7 @@ public final class Watch implements AutoCloseable {
     private void failed(RegistryException error) {
         told.error(error);
         if (error instanceof InvalidArgument) {
-            closed = true; // no repetition would do better
+            closed = true; // a retry would fail the same way
             return;
         }
         goOn(loops.pauseAfter(failures++));
@@ -121,18 +123,18 @@ public final class Watch implements AutoCloseable {
         closed |= !loops.after(pause, this::next);
     }
 
-    /** Ends it; a call that waits is not waited for. May be called again. */
+    /** Stops the watch without waiting for the poll in flight. Idempotent. */
     @Override
     public void close() {
         closed = true;
         told.closed();
     }
 
-    /** The newest answer on its way to a listener; those that it was too slow for are left out. */
+    /** Delivers the newest result to a listener, skipping those that it was too slow for. */
     private static final class Latest<A> {
         private final WatchListener<A> listener;
         private final CoalescingTask telling;
-        /** What was not told yet; guarded by this. */
+        /** The undelivered result and error. Guarded by this. */
         private Optional<A> newest = Optional.empty();
 
         private Optional<RegistryException> failure = Optional.empty();
@@ -151,7 +153,7 @@ public final class Watch implements AutoCloseable {
             telling.ask();
         }
 
-        /** Comes behind an answer that was not told yet. */
+        /** Queues an error, which is delivered after any undelivered result. */
         void tell(RegistryException error) {
             synchronized (this) {
                 failure = Optional.of(error);

@@ -4,15 +4,18 @@ package io.tagbahn.client;
 import io.tagbahn.model.RegistryException;
 
 /**
- * Is told of answers that change, on the thread {@code tagbahn-client-callbacks}.
+ * Receives the results of a {@link Watch}, on the thread {@code tagbahn-client-callbacks}.
  *
- * @param <A> the kind of answer
+ * @param <A> the result type
  */
 public interface WatchListener<A> {
 
-    /** The whole present answer: the first one, and each that differs from the one told before. */
+    /** Called with the full current result: once initially, and then whenever it changes. */
     void changed(A answer);
 
-    /** The registry can't be asked at the moment; the watch goes on, and what was told last may be old. */
+    /**
+     * Called when a poll fails, so the last result may be stale. The watch keeps retrying, except after
+     * {@code InvalidArgument}, which ends it.
+     */
     default void failed(RegistryException error) {}
 }

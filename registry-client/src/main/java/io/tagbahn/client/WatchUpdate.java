@@ -5,8 +5,8 @@ import io.tagbahn.model.TagPeers;
 import java.util.Optional;
 
 /**
- * What a node tells of something that is watched: one of the two where it changed, none where it didn't.
+ * The response to a long poll. One of the two results is present if it changed, and neither if it did not.
  *
- * @param token of the answer that the caller has from now on
+ * @param token identifies the result that the caller now has
  */
 record WatchUpdate(String token, Optional<TagPeers> tags, Optional<SemanticAnswer> meant) {}

@@ -6,10 +6,10 @@ import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 import java.util.Optional;
 
-/** What is watched. */
+/** The query of a watch. */
 sealed interface WatchedTarget {
 
-    /** Who is found under tags. */
+    /** A lookup by tags. */
     record Tags(List<String> tags) implements WatchedTarget {
 
         public Tags {
@@ -17,6 +17,6 @@ sealed interface WatchedTarget {
         }
     }
 
-    /** Who is found by meaning. */
+    /** A semantic lookup. */
     record Meant(MatchQuery query, Optional<Locality> near) implements WatchedTarget {}
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The library that services embed: registers and keeps the lease, and discovers by name, by tags and by meaning.
+ * The client library: registers instances, renews their leases, and discovers services by name, by tag or by semantic
+ * query.
  *
- * <p>{@link io.tagbahn.client.RegistryClient} is the way in. {@link io.tagbahn.client.SemanticIndex} infers in the client,
- * and is the only part that needs Jena on the class path.
+ * <p>Start with {@link io.tagbahn.client.RegistryClient}. {@link io.tagbahn.client.SemanticIndex} runs inference in the
+ * client and is the only part that needs Jena on the class path.
  */
 @NullMarked
 package io.tagbahn.client;

@@ -74,21 +74,23 @@ class RegistryClientConfigTest {
         refused("call.readTimeout", () -> CallConfig.defaults().withReadTimeout(Duration.ZERO));
         refused("call.writeTimeout", () -> CallConfig.defaults().withWriteTimeout(Duration.ofHours(1)));
         refused(
-                "call.attemptsMax 0 is not within 1..16",
+                "call.attemptsMax must be between 1 and 16, got 0",
                 () -> CallConfig.defaults().withAttemptsMax(0));
         refused("lease.duration", () -> LeaseConfig.defaults().withDuration(Duration.ofMillis(999)));
         refused("lease.duration", () -> LeaseConfig.defaults().withDuration(Duration.ofDays(25)));
         refused(
-                "lease.reregisterSpread NaN",
+                "lease.reregisterSpread must be between 0.0 and 1.0, got NaN",
                 () -> new LeaseConfig(Duration.ofSeconds(30), Double.NaN, Duration.ZERO, 1, 1));
-        refused("lease.closeTimeout PT-1S", () -> LeaseConfig.defaults().withCloseTimeout(Duration.ofSeconds(-1)));
+        refused(
+                "lease.closeTimeout must be between PT0S and PT10M, got PT-1S",
+                () -> LeaseConfig.defaults().withCloseTimeout(Duration.ofSeconds(-1)));
         refused("lease.registrationsMax", () -> LeaseConfig.defaults().withRegistrationsMax(0));
         refused("lease.tagsPerCallMax", () -> LeaseConfig.defaults().withTagsPerCallMax(0));
         refused(
                 "connection.reconnectDelayMax",
                 () -> ConnectionConfig.defaults().withReconnectDelay(Duration.ofSeconds(2), Duration.ofSeconds(1)));
         refused(
-                "connection.frameBytesMax 2147483647",
+                "connection.frameBytesMax must be between 1024 and 268435456, got 2147483647",
                 () -> new ConnectionConfig(
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(1),
@@ -98,9 +100,9 @@ class RegistryClientConfigTest {
                         false));
         refused("inference.tagsMaxAge", () -> InferenceConfig.defaults().withTagsMaxAge(Duration.ofDays(2)));
         refused("inference.entriesMax", () -> InferenceConfig.defaults().withEntriesMax(0));
-        refused("registries", () -> RegistryClientConfig.defaults().withRegistries(List.of()));
+        refused("number of registries", () -> RegistryClientConfig.defaults().withRegistries(List.of()));
         refused(
-                "registries",
+                "number of registries",
                 () -> RegistryClientConfig.defaults()
                         .withRegistries(java.util.stream.IntStream.range(1, 66)
                                 .mapToObj(i -> HostPort.parse("a:" + i))
@@ -112,6 +114,6 @@ class RegistryClientConfigTest {
         assertThatThrownBy(call)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message)
-                .hasMessageContaining("..");
+                .hasMessageContaining("must be between");
     }
 }

@@ -76,7 +76,8 @@ class TagbahnPropertiesTest {
         assertThat(tls(Map.of("tagbahn.tls.authorities", "ca.pem"))).contains(TlsConfig.trusting(Path.of("ca.pem")));
         assertThat(tls(Map.of("tagbahn.tls.certificate", "own.pem", "tagbahn.tls.key", "own.key")))
                 .contains(TlsConfig.defaults().withCertificate(Path.of("own.pem"), Path.of("own.key")));
-        assertThatThrownBy(() -> tls(Map.of("tagbahn.tls.key", "own.key"))).hasMessageContaining("given together");
+        assertThatThrownBy(() -> tls(Map.of("tagbahn.tls.key", "own.key")))
+                .hasMessageContaining("must be set together");
     }
 
     private static Optional<TlsConfig> tls(Map<String, String> given) {
@@ -95,7 +96,8 @@ class TagbahnPropertiesTest {
         assertThatThrownBy(() -> bound(Map.of("tagbahn.registration.drain", "-1s")))
                 .satisfies(error -> assertThat(root(error)).hasMessageContaining("tagbahn.registration.drain"));
         assertThatThrownBy(() -> bound(Map.of("tagbahn.discovery.services-max", "0")))
-                .satisfies(error -> assertThat(root(error)).hasMessageContaining("0 is not within 1..100000"));
+                .satisfies(
+                        error -> assertThat(root(error)).hasMessageContaining("must be between 1 and 100000, got 0"));
         TagbahnProperties badTag =
                 bound(Map.of("tagbahn.registration.tags[0]", "<relative>", "tagbahn.registration.host", "10.0.0.1"));
         assertThatThrownBy(() -> new RegistrationSource(badTag, "shop", false, () -> "10.0.0.1")

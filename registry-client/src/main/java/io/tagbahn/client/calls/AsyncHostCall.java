@@ -4,12 +4,12 @@ package io.tagbahn.client.calls;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A call, as it is made to one host; returns at once. A stage that is not complete after {@link CalledHost#remaining} is
- * cancelled and taken to have failed.
+ * One non-blocking attempt of a call to a host. If the stage is not complete within {@link CalledHost#remaining}, it is
+ * cancelled and the attempt counts as failed.
  *
- * <p>It says by its exception what became of the call; see {@link FailureKind}.
+ * <p>The exception of a failed attempt determines whether it is retried; see {@link FailureKind}.
  *
- * @param <T> the kind of answer
+ * @param <T> the result type
  */
 @FunctionalInterface
 public interface AsyncHostCall<T> {

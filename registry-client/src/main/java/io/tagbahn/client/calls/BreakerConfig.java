@@ -4,15 +4,16 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 
 /**
- * When a host is left alone because it fails, and when it is tried again.
+ * Settings of the per-host circuit breaker. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param failureShare of the calls in the window at which it opens; above 0, to 1
- * @param callsMin calls in the window below which the share says nothing; 1..10000
- * @param failuresInRow after which it opens whatever the share is; 1..10000
- * @param window over which is counted; 100 ms to 1 h
- * @param openFor how long it stays open before it lets probes through; 1 ms to 1 h
- * @param probes calls let through then, the first by itself; as many successes close it, one failure opens it again; 1..16
- * @param probeTimeout after which a probe of which nothing was heard gives its place to another; 1 ms to 1 h
+ * @param failureShare failure rate in the window at which the breaker opens; above 0 and at most 1, default 0.5
+ * @param callsMin calls required in the window before the failure rate applies; 1 to 10,000, default 20
+ * @param failuresInRow consecutive failures that open the breaker regardless of the rate; 1 to 10,000, default 5
+ * @param window the sliding window of the failure rate; 100 ms to 1 h, default 10 s
+ * @param openFor how long the breaker stays open before it allows probes; 1 ms to 1 h, default 2 s
+ * @param probes successful probes needed to close the breaker. The first runs alone, and one failure reopens it; 1 to
+ *     16, default 2
+ * @param probeTimeout time after which an unfinished probe's slot goes to another call; 1 ms to 1 h, default 2 s
  */
 public record BreakerConfig(
         double failureShare,
@@ -36,7 +37,7 @@ public record BreakerConfig(
         Limits.check("breaker.probeTimeout", probeTimeout, Limits.TIME_MIN, Limits.TIME_MAX);
     }
 
-    /** Half of at least 20 calls in 10 s, or 5 in a row; open for 2 s; 2 probes of 2 s. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static BreakerConfig defaults() {
         return new BreakerConfig(0.5, 20, 5, Duration.ofSeconds(10), Duration.ofSeconds(2), 2, Duration.ofSeconds(2));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A number of places for calls under way, and a bounded queue before them, first come first served. */
+/** Limits concurrent calls with a fixed number of slots and a bounded FIFO queue. */
 final class Bulkhead {
 
     private final int waitingMax;
@@ -19,7 +19,7 @@ final class Bulkhead {
         this.waitingMax = waitingMax;
     }
 
-    /** A place, when the stage completes; nothing where as many wait as may. */
+    /** Returns a future that completes when a slot is granted, or empty if the queue is full. */
     synchronized Optional<CompletableFuture<Void>> enter() {
         if (free > 0) {
             free--;
@@ -33,12 +33,12 @@ final class Bulkhead {
         return Optional.of(place);
     }
 
-    /** No longer waits; false where the place was given meanwhile, and has to be left. */
+    /** Stops waiting. Returns false if the slot was already granted; it must then be released. */
     synchronized boolean abandon(CompletableFuture<Void> place) {
         return waiting.removeIf(each -> each == place);
     }
 
-    /** Leaves a place to the next who waits. */
+    /** Releases a slot, handing it to the next waiter if there is one. */
     void leave() {
         CompletableFuture<Void> next;
         synchronized (this) {
@@ -52,7 +52,7 @@ final class Bulkhead {
         }
     }
 
-    /** Lets in all who wait, beyond the places there are: for when they will only find that the caller is closed. */
+    /** Admits all waiters regardless of the limit. Used on close, so that they fail promptly. */
     void admitAll() {
         List<CompletableFuture<Void>> all;
         synchronized (this) {

@@ -4,12 +4,13 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 
 /**
- * How many calls of one {@link Caller} may be under way, so that one slow service can't take all of the caller's threads.
+ * Concurrency limits of one {@link Caller}, so that a slow service cannot tie up all of the application's threads. A
+ * value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param callsMax under way at once; 1..100000
- * @param waitingMax that wait for a place; more are rejected at once; 0..100000
- * @param waitMax how long each may wait; 0 to 1 h
- * @param perHostMax under way at one host; 1..100000
+ * @param callsMax calls in flight; 1 to 100,000, default 256
+ * @param waitingMax calls that may wait for a slot; further calls are rejected immediately; 0 to 100,000, default 256
+ * @param waitMax how long a call may wait for a slot; 0 to 1 h, default 100 ms
+ * @param perHostMax calls in flight per host; 1 to 100,000, default 64
  */
 public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int perHostMax) {
 
@@ -22,7 +23,7 @@ public record BulkheadConfig(int callsMax, int waitingMax, Duration waitMax, int
         Limits.check("bulkhead.perHostMax", perHostMax, 1, MAX);
     }
 
-    /** 256 calls, 64 of them at one host; 256 more wait, for 100 ms. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static BulkheadConfig defaults() {
         return new BulkheadConfig(256, 256, Duration.ofMillis(100), 64);
     }

@@ -4,25 +4,26 @@ package io.tagbahn.client.calls;
 import java.util.List;
 
 /**
- * What a {@link Caller} has counted since it was opened.
+ * A snapshot of a {@link Caller}'s counters since it was created. Each finished call counts in exactly one of the
+ * outcomes from {@code answered} to {@code throttled}.
  *
- * @param calls that were asked for; each ends as one of the outcomes
- * @param answered successfully
- * @param failed with the host's answer, or inside the caller
- * @param outcomeUnknown sent, and no good answer came
- * @param notSent no host could be reached
- * @param hostRejected rejected by the hosts
- * @param noHosts no host was known
- * @param deadlineExceeded before they were sent
- * @param bulkheadFull rejected because of too many calls under way
- * @param breakersOpen rejected because every host fails
- * @param throttled rejected because the hosts reject most calls
- * @param attempts at hosts
- * @param retries attempts but the first of each call
- * @param budgetSpent calls that were not repeated because the budget was used up
- * @param breakersOpened times that a breaker opened
- * @param ejections times that a host was left out
- * @param attemptsByDistance at hosts on the same machine, in the same zone, in the same region, elsewhere
+ * @param calls calls started
+ * @param answered calls that succeeded
+ * @param failed calls that got an error response or failed inside the caller
+ * @param outcomeUnknown calls that were sent but got no valid response
+ * @param notSent calls that reached no host
+ * @param hostRejected calls that the hosts rejected because of overload
+ * @param noHosts calls that failed because no host was known
+ * @param deadlineExceeded calls whose deadline passed before they were sent
+ * @param bulkheadFull calls rejected by the bulkhead
+ * @param breakersOpen calls rejected because every host was failing or at its limit
+ * @param throttled calls dropped by client-side throttling
+ * @param attempts attempts on hosts
+ * @param retries attempts other than the first of a call
+ * @param budgetSpent calls not retried because the retry budget was exhausted
+ * @param breakersOpened times a circuit breaker opened
+ * @param ejections times a host was ejected as an outlier
+ * @param attemptsByDistance attempts on hosts on the same machine, in the same zone, in the same region, and elsewhere
  */
 public record CallCounters(
         long calls,
@@ -47,7 +48,7 @@ public record CallCounters(
         attemptsByDistance = List.copyOf(attemptsByDistance);
     }
 
-    /** Attempts for each call. */
+    /** Returns the mean number of attempts per call, or 0 before the first call. */
     public double amplification() {
         return calls == 0 ? 0 : (double) attempts / calls;
     }

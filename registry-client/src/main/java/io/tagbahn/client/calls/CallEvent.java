@@ -4,30 +4,36 @@ package io.tagbahn.client.calls;
 import io.tagbahn.model.Instance;
 import java.time.Duration;
 
-/** Something that a {@link Caller} decided. */
+/** An event that a {@link Caller} reports to its {@link CallListener}. */
 public sealed interface CallEvent {
 
-    /** The hosts are others than before. */
+    /**
+     * The host list changed.
+     *
+     * @param hosts number of hosts now
+     * @param came number of hosts added
+     * @param went number of hosts removed
+     */
     record HostsChanged(int hosts, int came, int went) implements CallEvent {}
 
-    /** The registry names no host any more; those known are kept for a while. */
+    /** The registry returned an empty list; the known hosts are retained for {@link SpreadConfig#keepWhenEmpty}. */
     record HostsKept(int hosts) implements CallEvent {}
 
-    /** The circuit breaker of a host has changed: CLOSED, OPEN or HALF_OPEN. */
+    /** A host's circuit breaker changed state. The states are CLOSED, OPEN and HALF_OPEN. */
     record BreakerChanged(Instance host, String from, String to) implements CallEvent {}
 
-    /** A host is left out for a while because it does worse than the others. */
+    /** A host was temporarily ejected as an outlier. */
     record Ejected(Instance host, Duration ejectedFor) implements CallEvent {}
 
-    /** A host is in again. */
+    /** An ejected host is back in use. */
     record Returned(Instance host) implements CallEvent {}
 
-    /** An attempt at this host failed, and the call is made again. */
+    /** An attempt on this host failed, and the call is being retried. */
     record Retried(Instance host, FailureKind kind, int attempt) implements CallEvent {}
 
-    /** A call could have been made again, and was not, as the budget is used up. */
+    /** A call was not retried because the retry budget is exhausted. */
     record BudgetSpent(FailureKind kind) implements CallEvent {}
 
-    /** A call was not let out. */
+    /** A call was rejected locally. */
     record Rejected(CallRejected.Reason reason) implements CallEvent {}
 }

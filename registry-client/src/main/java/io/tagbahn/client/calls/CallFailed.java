@@ -3,7 +3,10 @@ package io.tagbahn.client.calls;
 
 import org.jspecify.annotations.Nullable;
 
-/** The host's answer is a failure, or the call failed before it was sent; the cause is the function's own exception. */
+/**
+ * The host returned an error, or the call failed before it was sent. The cause is the exception that the call's
+ * function threw.
+ */
 public final class CallFailed extends CallFailure {
 
     CallFailed(Throwable cause) {

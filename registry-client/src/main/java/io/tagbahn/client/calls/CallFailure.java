@@ -4,8 +4,8 @@ package io.tagbahn.client.calls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that has no answer: one subtype for each decision that a caller can take. They are answers, not mistakes, and
- * carry no stack trace.
+ * Base class of the failures of a {@link Caller}, with one subtype for each way an application might react. These are
+ * expected outcomes, not bugs, so they carry no stack trace.
  */
 public abstract sealed class CallFailure extends RuntimeException
         permits CallFailed, CallOutcomeUnknown, CallRejected, DeadlineExceeded, HostRejected, NoHosts, NotSent {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-/** Is told what a {@link Caller} decides, on the thread that decided it: it may not block. */
+/** Receives the events of a {@link Caller}. It runs on the thread that caused the event and must not block. */
 @FunctionalInterface
 public interface CallListener {
 
-    /** Listens to nothing. */
+    /** A listener that ignores all events. */
     CallListener NONE = event -> {};
 
     void on(CallEvent event);

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-/** The caller's own protection did not let the call out: no host has it, and at once a repetition would fare alike. */
+/**
+ * The {@link Caller} rejected the call locally. No host received it, and an immediate retry would probably be rejected
+ * too.
+ */
 public final class CallRejected extends CallFailure {
 
-    /** What did not let it out. */
+    /** The mechanism that rejected the call. */
     public enum Reason {
-        /** As many calls as may be are under way, and as many as may wait are waiting or waited for too long. */
+        /** The concurrency limit is reached, and the queue is full or the wait timed out. */
         BULKHEAD,
-        /** Every host that is left has failed too often lately, or has as many calls under way as it may. */
+        /** Every remaining host has an open circuit breaker or is at its concurrency limit. */
         BREAKER,
-        /** The hosts reject so many calls that this one would most likely be rejected as well. */
+        /** The hosts are rejecting so many calls that this one would probably be rejected too. */
         THROTTLE,
         /** The caller is closed. */
         CLOSED

@@ -6,7 +6,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 
-/** Which hosts are to be called. */
+/** Selects the instances to call: by service name, by tags or by semantic query. */
 public sealed interface CallTarget {
 
     /** The instances of a service. */
@@ -17,13 +17,13 @@ public sealed interface CallTarget {
         }
     }
 
-    /** The instances that carry at least one of the tags. */
+    /** The instances that have at least one of the tags. */
     record Tagged(List<String> tags) implements CallTarget {
-        /** @throws IllegalArgumentException where there is no tag */
+        /** @throws IllegalArgumentException if the list is empty */
         public Tagged {
             tags = List.copyOf(tags);
             if (tags.isEmpty()) {
-                throw new IllegalArgumentException("no tags");
+                throw new IllegalArgumentException("tags must not be empty");
             }
         }
 
@@ -33,7 +33,7 @@ public sealed interface CallTarget {
         }
     }
 
-    /** The instances whose tags answer a query by meaning, inferred by the registry. */
+    /** The instances whose tags match a semantic query, which the registry evaluates. */
     record Meant(MatchQuery query) implements CallTarget {
         @Override
         public String toString() {
@@ -41,18 +41,18 @@ public sealed interface CallTarget {
         }
     }
 
-    /** The instances of a service. */
+    /** Targets the instances of a service. */
     static CallTarget named(String serviceName) {
         return new Named(new ServiceName(serviceName));
     }
 
-    /** The instances that carry at least one of the tags: IRIs, statements, or names. */
+    /** Targets the instances that have at least one of the tags: IRIs, statements or names. */
     static CallTarget tagged(String... tags) {
         return new Tagged(List.of(tags));
     }
 
     /**
-     * The instances that offer what a pattern asks for or a kind of it.
+     * Targets the instances whose tags match a pattern or something more specific.
      *
      * @param pattern a concept IRI, or a statement whose terms may be {@code *}
      */

@@ -6,11 +6,12 @@ import io.tagbahn.model.Instance;
 import java.time.Duration;
 
 /**
- * The host that an attempt goes to.
+ * The host chosen for one attempt, passed to a {@link HostCall} or {@link AsyncHostCall}.
  *
- * @param remaining how long the attempt may take: to be passed on to the host, and to be the timeout of what is sent
- * @param attempt 0 for the first one
- * @param distance 0 the caller's own machine, 1 its zone, 2 its region, 3 elsewhere
+ * @param instance the instance to call
+ * @param remaining time left for the attempt; use it as the request's timeout and propagate it to the host
+ * @param attempt the attempt number, starting at 0
+ * @param distance 0 for the caller's own machine, 1 for its zone, 2 for its region, 3 for anywhere else
  */
 public record CalledHost(Instance instance, Duration remaining, int attempt, int distance) {
 

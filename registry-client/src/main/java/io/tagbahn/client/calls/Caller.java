@@ -24,16 +24,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service to be called, found through the registry: it keeps the list of its hosts fresh, picks one for each call, and
- * guards the call.
+ * Calls a service through client-side load balancing. It watches the service's instances ("hosts") in the registry,
+ * picks one for each attempt, and applies a deadline, retries, circuit breakers, a bulkhead, outlier ejection and
+ * throttling.
  *
  * <pre>{@code
  * Caller books = Caller.of(registry, CallTarget.named("books"));
  * String page = books.call(Idempotency.IDEMPOTENT, host -> http.get(host.address(), "/page/7", host.remaining()));
  * }</pre>
  *
- * <p>One for each service and process is enough: what it has learnt of the hosts, and what it bounds, counts for all calls
- * together. Safe for use by many threads. It is closed before the registry client is.
+ * <p>Use one caller per service and process, because its host statistics and limits cover all of its calls. Close it
+ * before the registry client. Thread-safe.
  */
 public final class Caller implements AutoCloseable {
 
@@ -50,27 +51,30 @@ public final class Caller implements AutoCloseable {
         this.end = end;
     }
 
-    /** The parts, for a caller that says whether it is closed. */
+    /** Builds the context once the caller can supply its closed flag. */
     private interface PartsOfThis {
         CallerContext with(BooleanSupplier isClosed);
     }
 
-    /** A caller with everything on; it begins to watch the hosts, and calls wait for the first list. */
+    /**
+     * Creates a caller with {@link CallerConfig#defaults} and starts watching the target. Calls wait, within their
+     * deadline, for the first host list.
+     */
     public static Caller of(RegistryClient registry, CallTarget target) {
         return of(registry, target, CallerConfig.defaults());
     }
 
-    /** A caller as configured. */
+    /** Creates a caller with the given configuration. */
     public static Caller of(RegistryClient registry, CallTarget target, CallerConfig config) {
         return of(registry, target, config, FailureKind::of, CallListener.NONE);
     }
 
     /**
-     * A caller as configured.
+     * Creates a caller with a failure classifier and a listener.
      *
-     * @param kinds what an attempt's failure says; {@link FailureKind#of} where nothing else is known, and in its
-     *     place where it throws or returns null
-     * @param listener is told of what is decided
+     * @param kinds classifies the exception of a failed attempt; {@link FailureKind#of} is the default, and the
+     *     fallback if this function throws or returns null
+     * @param listener receives the caller's events
      */
     public static Caller of(
             RegistryClient registry,
@@ -82,7 +86,7 @@ public final class Caller implements AutoCloseable {
         return of(new RegistryFeed(registry, target), target, config, kinds, listener);
     }
 
-    /** A caller of hosts that are given and do not change, without a registry. */
+    /** Creates a caller for a fixed list of hosts, without a registry. */
     public static Caller of(List<Instance> hosts, CallTarget target, CallerConfig config) {
         List<Instance> given = List.copyOf(hosts);
         return of(
@@ -101,7 +105,7 @@ public final class Caller implements AutoCloseable {
                 CallListener.NONE);
     }
 
-    /** The composition root: the only place where a caller meets the clock of the machine and chance. */
+    /** The composition root: the only place where a caller gets the system clock and a random source. */
     private static Caller of(
             HostFeed feed,
             CallTarget target,
@@ -136,7 +140,7 @@ public final class Caller implements AutoCloseable {
         return caller;
     }
 
-    /** The way from the feed to the roster. */
+    /** Forwards the feed's updates to the roster. */
     private final class RosterSink implements HostFeed.Sink {
         @Override
         public void listed(Collection<Instance> instances, boolean complete) {
@@ -156,7 +160,7 @@ public final class Caller implements AutoCloseable {
     private void sweepLater() {
         Duration pause = parts.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
         parts.timer().after(pause, () -> {
-            if (!closed) { // also ends the series: a closed timer runs tasks at once
+            if (!closed) { // also ends the loop: a closed timer runs tasks immediately
                 parts.roster().sweep();
                 sweepLater();
             }
@@ -166,18 +170,19 @@ public final class Caller implements AutoCloseable {
     // ------------------------------------------------------------ calls
 
     /**
-     * Makes a call, and waits for its answer.
+     * Makes a blocking call with the configured timeout.
      *
-     * @param call blocks; runs on this thread, once for each attempt
-     * @return what the function returned
-     * @throws CallFailure where no host has answered; its type says what is known
-     * @throws RuntimeException the function's own, where it is the host's answer ({@link FailureKind#ANSWERED}) or a mistake
+     * @param call runs on this thread, once per attempt
+     * @return the function's result
+     * @throws CallFailure if the call failed; the subtype tells whether a host may have executed it
+     * @throws RuntimeException the function's own exception, if it represents the host's response
+     *     ({@link FailureKind#ANSWERED}) or a bug in the application
      */
     public <T> T call(Idempotency idempotency, HostCall<T> call) {
         return call(parts.config().timeout(), idempotency, call);
     }
 
-    /** The same with a deadline of its own: what is left of the one that this service was given. */
+    /** Makes a blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T> T call(Duration timeout, Idempotency idempotency, HostCall<T> call) {
         Objects.requireNonNull(call, "call");
         CallingThread thread = new CallingThread();
@@ -199,7 +204,7 @@ public final class Caller implements AutoCloseable {
         } catch (ExecutionException e) {
             throw unchecked(e.getCause());
         } catch (InterruptedException e) {
-            throw new IllegalStateException("waited for an answer that was there", e);
+            throw new IllegalStateException("interrupted while reading a completed future", e);
         }
     }
 
@@ -211,34 +216,36 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * Makes a call that does not block. Cancelling the stage's future gives the call up.
+     * Makes a non-blocking call with the configured timeout. Cancelling the stage's future abandons the call.
      *
-     * @param call the first attempt on this thread, others on the thread {@code tagbahn-caller}: it may not block
-     * @return completes where the function's stage completed, or on {@code tagbahn-caller}; fails as {@link #call} throws
+     * @param call must not block; runs on this thread, or on the thread {@code tagbahn-caller} for retries and after a
+     *     wait
+     * @return a stage that completes on the thread that completed the function's stage, or on {@code tagbahn-caller};
+     *     it fails with the exceptions that {@link #call} throws
      */
     public <T> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
         return callAsync(parts.config().timeout(), idempotency, call);
     }
 
-    /** The same with a deadline of its own: what is left of the one that this service was given. */
+    /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T> CompletionStage<T> callAsync(Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
         return new GuardedCall<>(parts, idempotency, timeout, call, parts.timer(), false).start();
     }
 
-    // ------------------------------------------------------------ looking
+    // ------------------------------------------------------------ monitoring
 
-    /** What was counted since it was opened. */
+    /** Returns a snapshot of this caller's counters. */
     public CallCounters counters() {
         return parts.tally().counters();
     }
 
-    /** The hosts that are known, as they are seen at the moment. */
+    /** Returns a snapshot of the known hosts and their state. */
     public List<HostView> hosts() {
         return parts.roster().views();
     }
 
-    /** Makes no further attempts; calls that are under way come to their end. May be called again. */
+    /** Stops watching and makes no further attempts. Attempts in flight run to completion. Idempotent. */
     @Override
     public void close() {
         if (closed) {

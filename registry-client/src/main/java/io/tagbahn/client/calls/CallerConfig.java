@@ -6,14 +6,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a {@link Caller} guards its calls.
+ * The configuration of a {@link Caller}. Immutable: start from {@link #defaults} and use the {@code with...} methods. A
+ * value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param timeout deadline of a call with all its attempts; 1 ms to 1 h
- * @param attemptTimeout of one attempt, where others may follow it; without, an attempt may take all the time left
- * @param bulkhead none: as many calls as come
- * @param breaker none: a host that fails is called all the same
- * @param ejection none: a host that does worse than the others is called all the same
- * @param throttle whether calls fail here where the hosts reject most of them
+ * @param timeout deadline of a call, including all attempts; 1 ms to 1 h, default 1 s
+ * @param attemptTimeout timeout of each attempt except the last; 1 ms to 1 h. If empty (the default), an attempt may
+ *     use all the remaining time
+ * @param retry attempts, backoff and retry budget
+ * @param bulkhead concurrency limits; empty for none
+ * @param breaker per-host circuit breakers; empty to disable them
+ * @param ejection outlier ejection; empty to disable it
+ * @param spread load balancing
+ * @param throttle whether to drop calls locally while the hosts reject most of them; default true
  */
 public record CallerConfig(
         Duration timeout,
@@ -30,7 +34,7 @@ public record CallerConfig(
         attemptTimeout.ifPresent(each -> Limits.check("attemptTimeout", each, Limits.TIME_MIN, Limits.TIME_MAX));
     }
 
-    /** Everything on, with a deadline of 1 s. */
+    /** Returns a configuration with every protection enabled and a timeout of 1 s. */
     public static CallerConfig defaults() {
         return new CallerConfig(
                 Duration.ofSeconds(1),
@@ -43,7 +47,10 @@ public record CallerConfig(
                 true);
     }
 
-    /** Everything off but the deadline and the spread: one attempt, whatever the state of its host. */
+    /**
+     * Returns a configuration with only load balancing and a timeout of 1 s: one attempt per call, whatever the host's
+     * state.
+     */
     public static CallerConfig unguarded() {
         return new CallerConfig(
                 Duration.ofSeconds(1),
@@ -91,7 +98,7 @@ public record CallerConfig(
         return new CallerConfig(timeout, attemptTimeout, retry, bulkhead, breaker, ejection, spread, newThrottle);
     }
 
-    /** Near hosts before others. */
+    /** Returns a copy that prefers hosts near this locality. */
     public CallerConfig near(Locality here) {
         return withSpread(spread.near(here));
     }

@@ -13,10 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What all calls of one caller share.
+ * The state that all calls of one {@link Caller} share.
  *
- * @param waitMax how long a call may wait for its place in the bulkhead
- * @param kinds what an attempt's failure says
+ * @param waitMax how long a call may wait for a bulkhead slot
+ * @param kinds classifies the exception of a failed attempt
  */
 record CallerContext(
         CallTarget target,

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what happens, and tells the listener. */
+/** Holds the live counters of a caller and notifies its listener. */
 final class CallerCounters {
 
-    /** What is counted. */
+    /** The counters. */
     enum Count {
         CALLS,
         ANSWERED,
@@ -59,8 +59,8 @@ final class CallerCounters {
         try {
             listener.on(event);
         } catch (RuntimeException | Error e) {
-            // It is told in the midst of a call, which has to go on.
-            log.warn("a listener failed", e);
+            // Listeners run in the middle of a call, which must continue.
+            log.warn("listener threw an exception", e);
         }
     }
 
@@ -92,7 +92,7 @@ final class CallerCounters {
     private LongAdder adder(Count what) {
         LongAdder adder = counts.get(what);
         if (adder == null) {
-            throw new IllegalStateException("not counted: " + what);
+            throw new IllegalStateException("no counter for " + what);
         }
         return adder;
     }

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** The thread of a blocking call as an executor: the call goes on where its caller waits, and nowhere else. */
+/** An executor that runs the steps of a blocking call on the waiting thread, so that no thread pool is needed. */
 final class CallingThread implements Executor {
 
-    /** Steps of one call; they come one after another, and besides there is the one that wakes the thread. */
+    /** Queue capacity. The steps of a call are sequential, apart from the one that wakes the thread. */
     private static final int STEPS_MAX = 64;
 
     private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>(STEPS_MAX);
@@ -20,7 +20,7 @@ final class CallingThread implements Executor {
         steps.add(step);
     }
 
-    /** Runs the call's steps until its answer is there. */
+    /** Runs the call's steps until its result is complete. */
     void runUntil(CompletableFuture<?> answer) throws InterruptedException {
         if (answer.isDone()) {
             return;

@@ -7,31 +7,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * What keeps calls from a host that fails: closed, it counts; open, it lets nothing through for a while; half open, it lets
- * a few probes through, whose outcomes decide.
+ * A per-host circuit breaker. When closed it counts failures, when open it rejects calls for a while, and when half
+ * open it admits a few probes whose outcomes decide the next state.
  *
- * <p>Whoever is let through holds a permit and gives it back by one of {@link #succeeded}, {@link #failed} and
- * {@link #released}. The place of a probe that was not given back is taken by another after {@code probeTimeout}, and
- * permits from before the last change of state are void: whatever callers do, it never stays half open.
+ * <p>An admitted call holds a permit and returns it through {@link #succeeded}, {@link #failed} or {@link #released}. A
+ * probe slot that is not returned is reassigned after {@code probeTimeout}, and permits from before the last state
+ * change are ignored. The breaker therefore never gets stuck half open, whatever callers do.
  */
 final class CircuitBreaker {
 
-    /** What it does with calls. */
+    /** The breaker's state. */
     enum State {
         CLOSED,
         OPEN,
         HALF_OPEN
     }
 
-    /** Is told of changes of state, under the breaker's lock. */
+    /** Notified of state changes while the breaker's lock is held. */
     interface Listener {
         void changed(State from, State to);
     }
 
-    /** No permit: the call may not be made. */
+    /** Returned instead of a permit if the call is not allowed. */
     static final long REFUSED = -1;
 
-    /** Where nobody else is left, it is open for this part of its time. */
+    /** If no other host is left, probing starts after {@code openFor} divided by this. */
     private static final int EARLY_PART = 10;
 
     private static final int CALLS = 0;
@@ -46,10 +46,10 @@ final class CircuitBreaker {
 
     private volatile State state = State.CLOSED;
     private volatile long openedAtNanos;
-    /** Counts changes of state; changed under the lock, before the state. */
+    /** Counts state changes. Incremented under the lock, before the state is written. */
     private final AtomicLong epoch = new AtomicLong();
 
-    /** While half open: whether another probe may go, until a place lapses at that time. */
+    /** While half open: whether a probe slot is free, and when the next occupied slot times out. */
     private volatile boolean placeFree;
 
     private volatile long nextLapseNanos;
@@ -76,7 +76,7 @@ final class CircuitBreaker {
         return state;
     }
 
-    /** Whether a call would probably be let through; takes nothing and no lock. */
+    /** Returns whether a call would probably be admitted. Lock-free; acquires nothing. */
     boolean admits(long nowNanos) {
         return switch (state) {
             case CLOSED -> true;
@@ -85,21 +85,21 @@ final class CircuitBreaker {
         };
     }
 
-    /** A permit, or {@link #REFUSED}. */
+    /** Returns a permit, or {@link #REFUSED}. */
     long acquire() {
-        long epochNow = epoch.get(); // before the state: if that changes in between, the permit is void
+        long epochNow = epoch.get(); // read before the state: a change in between voids the permit
         if (state == State.CLOSED) {
             return epochNow << PLACE_BITS;
         }
         return acquire(openForNanos);
     }
 
-    /** The same for a call that no other host takes: a breaker that has been open for a while begins to probe early. */
+    /** Acquires a permit for a call that no other host can take. An open breaker starts probing early. */
     long acquireEarly() {
         return acquire(openForNanos / EARLY_PART);
     }
 
-    /** @param openNanos how long it stays open at least */
+    /** @param openNanos minimum time to stay open */
     private synchronized long acquire(long openNanos) {
         long now = nanos.getAsLong();
         if (state == State.OPEN && now - openedAtNanos >= openNanos) {
@@ -112,7 +112,7 @@ final class CircuitBreaker {
         };
     }
 
-    /** One, until one has succeeded: what the first finds out needn't cost another call its time. */
+    /** Allows a single probe until one has succeeded, so that a dead host delays only one call. */
     private int probesAtOnce() {
         return Math.min(granted.length, probesSucceeded + 1);
     }
@@ -129,7 +129,7 @@ final class CircuitBreaker {
         return REFUSED;
     }
 
-    /** The host has answered. */
+    /** Records that the host responded. */
     synchronized void succeeded(long permit) {
         if (isVoid(permit)) {
             return;
@@ -146,15 +146,15 @@ final class CircuitBreaker {
         counts.add(CALLS, nanos.getAsLong());
     }
 
-    /** The host has failed. */
+    /** Records that the host failed. */
     void failed(long permit) {
         failed(permit, 0);
     }
 
     /**
-     * The host has failed.
+     * Records that the host failed.
      *
-     * @param spared calls that would have failed as well had they not been kept from it
+     * @param spared calls diverted from the host that would have failed too
      */
     synchronized void failed(long permit, int spared) {
         if (isVoid(permit)) {
@@ -175,7 +175,7 @@ final class CircuitBreaker {
         }
     }
 
-    /** The call says nothing of the host: it was cancelled, or not sent. */
+    /** Returns a permit without an outcome, because the call was cancelled, rejected or not sent. */
     synchronized void released(long permit) {
         if (!isVoid(permit) && state == State.HALF_OPEN) {
             free(permit);
@@ -208,7 +208,7 @@ final class CircuitBreaker {
         placeFree = free;
     }
 
-    /** A place that lapsed and was taken by another is that one's; freeing it lets at most one probe more through. */
+    /** Frees a probe slot. If the slot had timed out and been reassigned, this admits at most one extra probe. */
     private void free(long permit) {
         int place = (int) (permit & ((1 << PLACE_BITS) - 1)) - 1;
         if (place >= 0) {

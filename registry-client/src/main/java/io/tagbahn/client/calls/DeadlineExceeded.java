@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-/** The time was over before the call was sent: no host has it. */
+/** The deadline passed before the call was sent. No host received it. */
 public final class DeadlineExceeded extends CallFailure {
 
     DeadlineExceeded(String message) {

@@ -4,14 +4,19 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 
 /**
- * When a host gets no calls for a while because it does worse than the others.
+ * Settings of outlier ejection, which temporarily stops calls to a host that performs much worse than the others. A
+ * value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param interval at which hosts are compared, by their calls since the last time; 10 ms to 1 h
- * @param callsMin in the interval below which a host is not judged; 1..10000
- * @param failureShareAbove the median of the hosts; above 0, to 1
- * @param latencyTimes the median of the hosts that are as near, by which its mean latency has to be longer; 1.1..1000
- * @param ejectFor how long, times the number of times in a row; 10 ms to 1 h
- * @param shareMax of the hosts that may be out at once; at least one may where there are two, and never all; 0..1
+ * @param interval how often hosts are compared, by their calls in the last interval; 10 ms to 1 h, default 1 s
+ * @param callsMin calls that a host needs in the interval to be evaluated; 1 to 10,000, default 10
+ * @param failureShareAbove ejects a host whose failure rate exceeds the median by more than this; above 0 and at most
+ *     1, default 0.3
+ * @param latencyTimes ejects a host whose mean latency exceeds this multiple of the median of equally near hosts; 1.1
+ *     to 1,000, default 5
+ * @param ejectFor base ejection time, multiplied by the number of consecutive ejections (up to 10); 10 ms to 1 h,
+ *     default 5 s
+ * @param shareMax maximum fraction of hosts ejected at once. Unless it is 0, one of two or more hosts may always be
+ *     ejected, but never all; 0 to 1, default 1/3
  */
 public record EjectionConfig(
         Duration interval,
@@ -32,7 +37,7 @@ public record EjectionConfig(
         Limits.check("ejection.shareMax", shareMax, 0, 1);
     }
 
-    /** Each second, of hosts with 10 calls: 30 % more failures, or 5 times as slow; out for 5 s; a third at most. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static EjectionConfig defaults() {
         return new EjectionConfig(Duration.ofSeconds(1), 10, 0.3, 5, Duration.ofSeconds(5), 1.0 / 3);
     }

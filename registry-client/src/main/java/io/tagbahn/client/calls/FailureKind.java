@@ -16,22 +16,29 @@ import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CancellationException;
 
-/** What an attempt's failure says of the call and of its host. */
+/**
+ * Classifies a failed attempt. The kind decides whether the call is retried and whether the failure counts against the
+ * host.
+ */
 public enum FailureKind {
-    /** The host can't be reached, and has not got the call: may be repeated elsewhere whatever it does. */
+    /** The host was unreachable and did not receive the call. Any call may be retried on another host. */
     NOT_SENT,
-    /** The host took no notice of the call because it is overloaded: may be repeated elsewhere whatever it does. */
+    /** The host was overloaded and did not execute the call. Any call may be retried on another host. */
     REJECTED,
-    /** The host failed, or did not answer in time, and may have carried the call out. */
+    /** The host failed or timed out, and may have executed the call. Only idempotent calls are retried. */
     HOST_FAILED,
-    /** The host works, and its answer is a failure; nobody else would answer otherwise. */
+    /** The host is healthy and returned an error that any other host would return too. The call is not retried. */
     ANSWERED,
-    /** Nothing is known of the host: the call was cancelled, or failed inside the caller. */
+    /**
+     * The call was cancelled or failed inside the caller, which says nothing about the host. The call is not retried.
+     */
     CALLER_FAILED;
 
     /**
-     * The kind where nothing else is said. Failures to connect are {@link #NOT_SENT}. Cancellation, interruption and the
-     * exceptions of a mistaken program are {@link #CALLER_FAILED}. All others count as the host's.
+     * The default classifier. Connection failures are {@link #NOT_SENT}, and {@link HostRejected} is {@link #REJECTED}.
+     * Cancellation, interruption and exceptions that indicate a bug ({@code IllegalArgumentException},
+     * {@code IllegalStateException}, {@code NullPointerException}) are {@link #CALLER_FAILED}. Unknown exceptions are
+     * {@link #HOST_FAILED}.
      */
     public static FailureKind of(Throwable error) {
         Throwable cause = Futures.cause(error);
@@ -45,7 +52,7 @@ public enum FailureKind {
             return NOT_SENT;
         }
         if (cause instanceof Overloaded overloaded && overloaded.signal() == Signal.STOP) {
-            return ANSWERED; // the call itself is what is wrong
+            return ANSWERED; // the call itself is at fault
         }
         if (cause instanceof HostRejected || cause instanceof Overloaded || cause instanceof NotReady) {
             return REJECTED;
@@ -64,7 +71,7 @@ public enum FailureKind {
         return HOST_FAILED;
     }
 
-    /** Whether another host may be asked. */
+    /** Returns whether the call may be retried on another host. */
     boolean mayGoElsewhere(Idempotency idempotency) {
         return this == NOT_SENT || this == REJECTED || (this == HOST_FAILED && idempotency == Idempotency.IDEMPOTENT);
     }

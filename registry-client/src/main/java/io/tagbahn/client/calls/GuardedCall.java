@@ -23,14 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call, and everything that stands between it and the hosts, in this order: whether the caller is open, the deadline,
- * the throttle, the bulkhead, the list of hosts, the choice of one, its breaker, the attempt with the time that is left,
- * what became of it, whether it may be repeated, the budget, the pause, and the next attempt at another host. The only place
- * where calls to services are repeated.
+ * One call to a service. It passes these steps in order: closed check, deadline, throttle, bulkhead, host list, host
+ * selection, circuit breaker, and the attempt with the remaining time. A failure is classified and, if its kind and the
+ * retry budget allow, retried on another host after a backoff. No other layer retries calls to services.
  */
 final class GuardedCall<T> {
 
-    /** An attempt that took this part of its time has timed out, whatever exception says so. */
+    /** An attempt that fails after this fraction of its timeout counts as timed out, whatever its exception. */
     private static final double TIMED_OUT = 0.95;
 
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
@@ -53,8 +52,8 @@ final class GuardedCall<T> {
     private int made;
 
     /**
-     * @param goingOn runs what follows on something that was waited for, and all attempts but the first
-     * @param blocking whether the function blocks: its attempts can't be given up then
+     * @param goingOn runs the steps that follow a wait, and all retries
+     * @param blocking whether the function blocks, in which case its attempts cannot be cancelled
      */
     GuardedCall(
             CallerContext parts,
@@ -79,9 +78,11 @@ final class GuardedCall<T> {
         if (parts.isClosed().getAsBoolean()) {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
         } else if (timeout.isNegative() || timeout.isZero()) {
-            answer.completeExceptionally(new DeadlineExceeded("no time was left for the call"));
+            answer.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
         } else if (parts.throttle().isPresent() && !parts.throttle().get().admits()) {
-            reject(CallRejected.Reason.THROTTLE, "the hosts of " + parts.target() + " reject most calls");
+            reject(
+                    CallRejected.Reason.THROTTLE,
+                    "call throttled: the hosts of " + parts.target() + " are rejecting most calls");
         } else {
             parts.budget().called();
             enter();
@@ -89,7 +90,7 @@ final class GuardedCall<T> {
         return answer;
     }
 
-    // ------------------------------------------------------------ the bulkhead
+    // ------------------------------------------------------------ bulkhead
 
     private void enter() {
         if (parts.bulkhead().isEmpty()) {
@@ -99,7 +100,9 @@ final class GuardedCall<T> {
         Bulkhead bulkhead = parts.bulkhead().get();
         Optional<CompletableFuture<Void>> place = bulkhead.enter();
         if (place.isEmpty()) {
-            reject(CallRejected.Reason.BULKHEAD, "too many calls to " + parts.target() + " wait already");
+            reject(
+                    CallRejected.Reason.BULKHEAD,
+                    "too many calls to " + parts.target() + " are waiting; the bulkhead queue is full");
             return;
         }
         CompletableFuture<Void> given = place.get();
@@ -117,7 +120,8 @@ final class GuardedCall<T> {
             if (!given.isDone()) {
                 reject(
                         CallRejected.Reason.BULKHEAD,
-                        "too many calls to " + parts.target() + " are under way, for " + wait.toMillis() + " ms");
+                        "too many calls to " + parts.target() + " are in flight; no bulkhead slot within "
+                                + wait.toMillis() + " ms");
             }
         });
         CompletionStage<Void> entered = given;
@@ -129,7 +133,7 @@ final class GuardedCall<T> {
                 goingOn);
     }
 
-    // ------------------------------------------------------------ the hosts
+    // ------------------------------------------------------------ host selection
 
     private void awaitHosts() {
         if (parts.roster().hosts().known()) {
@@ -140,7 +144,7 @@ final class GuardedCall<T> {
                 .after(
                         left(),
                         () -> answer.completeExceptionally(
-                                new NoHosts("the registry has not yet named hosts of " + parts.target())));
+                                new NoHosts("the registry has not returned the hosts of " + parts.target() + " yet")));
         CompletionStage<HostSet> first = parts.roster().first();
         first.thenRunAsync(
                 () -> {
@@ -159,17 +163,19 @@ final class GuardedCall<T> {
             return;
         }
         if (left().isZero()) {
-            fail(new DeadlineExceeded("the time was over before the call was sent to a host of " + parts.target()));
+            fail(new DeadlineExceeded("deadline exceeded before the call was sent to a host of " + parts.target()));
             return;
         }
         HostSet hosts = parts.roster().hosts();
         if (hosts.all().size() == 0) {
-            fail(new NoHosts("no host of " + parts.target() + " takes calls"));
+            fail(new NoHosts("no host of " + parts.target() + " is available"));
             return;
         }
         Optional<HostPicker.Chosen> chosen = parts.choice().choose(hosts, tried);
         if (chosen.isEmpty()) {
-            refuse(CallRejected.Reason.BREAKER, "all hosts of " + parts.target() + " fail, or are full");
+            refuse(
+                    CallRejected.Reason.BREAKER,
+                    "all hosts of " + parts.target() + " are failing or at their concurrency limit");
             return;
         }
         attempt(chosen.get());
@@ -191,7 +197,9 @@ final class GuardedCall<T> {
         now.make(new CalledHost(host.instance(), share, number, host.distance()));
     }
 
-    /** All the time left, or as much as one attempt may have. */
+    /**
+     * Returns the next attempt's timeout: the remaining time, capped by {@code attemptTimeout} unless it is the last.
+     */
     private Duration share() {
         boolean last = made + 1 >= parts.config().retry().attemptsMax();
         return parts.config()
@@ -201,7 +209,7 @@ final class GuardedCall<T> {
                 .orElseGet(this::left);
     }
 
-    /** One attempt at one host; whatever becomes of it, its permit is given back, once. */
+    /** One attempt on one host. Its permit is returned exactly once, whatever the outcome. */
     private final class Attempt {
         private final HostPicker.Chosen chosen;
         private final Duration share;
@@ -217,7 +225,7 @@ final class GuardedCall<T> {
         void make(CalledHost host) {
             CompletionStage<T> made;
             try {
-                made = Objects.requireNonNull(function.on(host), "the function returned no stage");
+                made = Objects.requireNonNull(function.on(host), "the call function returned null instead of a stage");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 failed(e);
@@ -241,7 +249,7 @@ final class GuardedCall<T> {
                 }
             });
             if (answer.isDone()) {
-                giveUp(); // the user cancelled while the function was running
+                giveUp(); // the application cancelled while the function was running
             }
         }
 
@@ -252,7 +260,7 @@ final class GuardedCall<T> {
         }
 
         private void timedOut() {
-            failed(new TimeoutException("no answer within " + share.toMillis() + " ms"));
+            failed(new TimeoutException("no response within " + share.toMillis() + " ms"));
             cancel();
         }
 
@@ -264,7 +272,7 @@ final class GuardedCall<T> {
             try {
                 under.toCompletableFuture().cancel(true);
             } catch (RuntimeException e) {
-                log.debug("a call to {} can't be cancelled", parts.target(), e); // no stage has to allow it
+                log.debug("cannot cancel a call to {}", parts.target(), e); // stages need not support cancellation
             }
         }
 
@@ -272,7 +280,7 @@ final class GuardedCall<T> {
             Throwable cause = Futures.cause(error);
             boolean isOver = parts.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
             FailureKind said = kind(cause);
-            // STOP is also what a host says that got to an attempt too late: another may be in time for the call.
+            // A host also signals STOP if it got to an attempt after its deadline. Another host may still be in time.
             boolean dropped = isOver && said == FailureKind.ANSWERED && cause instanceof Overloaded;
             FailureKind kind = dropped ? FailureKind.REJECTED : said;
             boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
@@ -298,7 +306,7 @@ final class GuardedCall<T> {
             again(chosen.host(), kind, cause);
         }
 
-        /** The call is of no use any more. */
+        /** Cancels the attempt because its result is no longer needed. */
         void giveUp() {
             if (settle(FailureOrAnswer.NOTHING, false)) {
                 cancel();
@@ -315,12 +323,12 @@ final class GuardedCall<T> {
         }
     }
 
-    /** The user's word on a failure, or the usual one where there is none: the attempt has to be settled. */
+    /** Applies the application's classifier, falling back to the default because the attempt must be settled. */
     private FailureKind kind(Throwable cause) {
         try {
-            return Objects.requireNonNull(parts.kinds().apply(cause), "no kind");
+            return Objects.requireNonNull(parts.kinds().apply(cause), "the failure classifier returned null");
         } catch (RuntimeException | Error e) {
-            log.warn("a failure of a call to {} could not be classified", parts.target(), e);
+            log.warn("cannot classify a failure of a call to {}", parts.target(), e);
             return FailureKind.of(cause);
         }
     }
@@ -332,7 +340,7 @@ final class GuardedCall<T> {
         return cause instanceof Overloaded overloaded ? overloaded.retryAfter() : Optional.empty();
     }
 
-    // ------------------------------------------------------------ again, or not
+    // ------------------------------------------------------------ retries
 
     private void again(TrackedHost host, FailureKind kind, Throwable cause) {
         RetryConfig retry = parts.config().retry();
@@ -350,7 +358,7 @@ final class GuardedCall<T> {
             answer.completeExceptionally(last(kind, cause));
             return;
         }
-        // One host that rejects calls is no sign that others do; where most calls are rejected in the end, it is.
+        // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
         boolean crowded = kind == FailureKind.REJECTED
                 && parts.throttle().map(each -> each.refusedShare() > 0).orElse(true);
         boolean granted =
@@ -369,7 +377,7 @@ final class GuardedCall<T> {
         }
     }
 
-    /** What is told of a call that can't be made any more: what its last attempt came to, where there was one. */
+    /** Fails a call that cannot continue, with the error of its last attempt if there was one. */
     private void fail(CallFailure withoutAttempts) {
         Throwable error = lastError;
         answer.completeExceptionally(error == null ? withoutAttempts : last(lastKind, error));
@@ -382,7 +390,7 @@ final class GuardedCall<T> {
             }
             case CALLER_FAILED -> {
                 if (outcomeUnknown || cause instanceof InterruptedException || cause instanceof CancellationException) {
-                    return new CallOutcomeUnknown("a call to " + parts.target() + " was given up: " + cause, cause);
+                    return new CallOutcomeUnknown("call to " + parts.target() + " was abandoned: " + cause, cause);
                 }
                 return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
             }
@@ -395,19 +403,22 @@ final class GuardedCall<T> {
     private CallFailure lastOfHosts(FailureKind kind, Throwable cause) {
         String told = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + cause.getMessage();
         if (outcomeUnknown) {
-            return new CallOutcomeUnknown("no good answer from " + parts.target() + ' ' + told, cause);
+            return new CallOutcomeUnknown("no valid response from " + parts.target() + ' ' + told, cause);
         }
         if (kind == FailureKind.REJECTED) {
             return cause instanceof HostRejected rejected
                     ? rejected
-                    : new HostRejected(parts.target() + " is overloaded, " + told, retryAfter(cause));
+                    : new HostRejected(parts.target() + " is overloaded " + told, retryAfter(cause));
         }
         return cause instanceof NotSent notSent
                 ? notSent
                 : new NotSent(parts.target() + " could not be reached " + told, cause);
     }
 
-    /** The next attempt is not let out: a rejection only where it is the first, as that says that no host has the call. */
+    /**
+     * Fails a call whose next attempt is not allowed. Uses {@link CallRejected} only before the first attempt, because
+     * it promises that no host received the call.
+     */
     private void refuse(CallRejected.Reason reason, String message) {
         Throwable error = lastError;
         if (error == null) {
@@ -423,10 +434,10 @@ final class GuardedCall<T> {
         }
     }
 
-    /** The thread that waits for the answer was interrupted: nothing is sent any more. */
+    /** Ends the call because the waiting thread was interrupted. */
     CallFailure interrupted(InterruptedException interruption) {
         CallFailure failure = outcomeUnknown
-                ? new CallOutcomeUnknown("interrupted, after a host may have carried the call out", interruption)
+                ? new CallOutcomeUnknown("interrupted; a host may have executed the call", interruption)
                 : new NotSent("interrupted before the call was sent", interruption);
         answer.completeExceptionally(failure);
         return failure;
@@ -441,7 +452,7 @@ final class GuardedCall<T> {
         parts.tally().count(outcome(error));
     }
 
-    /** The throttle counts calls, not attempts: one that another host has taken was accepted. */
+    /** Updates the throttle per call, not per attempt: a call that another host took counts as accepted. */
     private void learn(AdaptiveThrottle throttle, @Nullable Throwable error) {
         if (error == null || lastKind == FailureKind.ANSWERED || lastKind == FailureKind.HOST_FAILED) {
             throttle.accepted();

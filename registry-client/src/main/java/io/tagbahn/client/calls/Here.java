@@ -11,32 +11,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where this process runs, as its environment says: of the variables for each of node, zone and region, the first one that
- * is set.
+ * Detects the {@link Locality} of this process (node, zone and region) from environment variables. For each of the
+ * three, the first variable with a valid value wins.
  */
 public final class Here {
 
-    /** Variables that name the machine, the first one first. */
+    /** Variables that name the machine, in order of precedence. */
     public static final List<String> NODE =
             List.of("TAGBAHN_NODE", "NODE_HOSTNAME", "NODE_NAME", "K8S_NODE_NAME", "KUBERNETES_NODE_NAME");
 
-    /** Variables that name its zone. */
+    /** Variables that name the zone, in order of precedence. */
     public static final List<String> ZONE =
             List.of("TAGBAHN_ZONE", "NODE_ZONE", "ZONE", "AVAILABILITY_ZONE", "AWS_AVAILABILITY_ZONE");
 
-    /** Variables that name its region. */
+    /** Variables that name the region, in order of precedence. */
     public static final List<String> REGION = List.of("TAGBAHN_REGION", "NODE_REGION", "REGION", "AWS_REGION");
 
     private static final Logger log = LoggerFactory.getLogger(Here.class);
 
     private Here() {}
 
-    /** By the variables of this process; {@link Locality#UNKNOWN} where none is set. */
+    /** Returns the locality from this process's environment, or {@link Locality#UNKNOWN} if no variable is set. */
     public static Locality fromEnvironment() {
         return from(System.getenv());
     }
 
-    /** By variables that are given; one whose value can't be a name is passed over. */
+    /** Returns the locality from the given variables. Invalid values are logged and skipped. */
     public static Locality from(Map<String, String> environment) {
         return new Locality(
                 first(environment, NODE, name -> new Locality(name, Optional.empty(), Optional.empty()).node()),
@@ -54,7 +54,7 @@ public final class Here {
             try {
                 return checked.apply(Optional.of(value));
             } catch (InvalidArgument e) {
-                log.warn("{} is passed over: {}", variable, e.getMessage());
+                log.warn("ignoring environment variable {}: {}", variable, e.getMessage());
             }
         }
         return Optional.empty();

@@ -2,11 +2,11 @@
 package io.tagbahn.client.calls;
 
 /**
- * A call, as it is made to one host; blocks until the answer is there, no longer than {@link CalledHost#remaining}.
+ * One blocking attempt of a call to a host. It must return or throw within {@link CalledHost#remaining}.
  *
- * <p>It says by its exception what became of the call; see {@link FailureKind}.
+ * <p>The exception of a failed attempt determines whether it is retried; see {@link FailureKind}.
  *
- * @param <T> the kind of answer
+ * @param <T> the result type
  */
 @FunctionalInterface
 public interface HostCall<T> {

@@ -2,24 +2,26 @@
 package io.tagbahn.client.calls;
 
 /**
- * How many calls of this caller one host bears at once, learnt from what becomes of them: it grows while calls that use it up
- * are answered as fast as usual, and shrinks where the host rejects calls, or its answers take twice as long as they did or
- * half as long again as those from farther away.
+ * An adaptive limit on this caller's concurrent calls to one host. It grows while the limit is in use and latency is
+ * normal. It shrinks if the host rejects calls, or if latency exceeds twice the baseline or 1.5 times that of more
+ * distant hosts.
  *
- * <p>Additive increase and multiplicative decrease, after TCP: at first by one for each answer, after the first shrinking by
- * a fiftieth, or a tenth where the last one is long ago; the first shrinking is by a half and others by a fifth, at most once for calls that were sent before it. Below one it is a share: a room of
- * 0.2 takes a call every fifth time, so that also many callers who call rarely don't overrun a host together. What is usual
- * is the least mean of a window of the last half minute, not the least latency: hosts answer some calls from memory and
- * others not.
+ * <p>Uses additive increase and multiplicative decrease (AIMD), like TCP. The limit grows by 1 per response until the
+ * first decrease, then by 0.02, or by 0.1 if the last decrease was long ago. The first decrease is 50% and later ones
+ * are 20%; calls sent before a decrease cannot cause another. A limit below 1 is a probability: at 0.2 the host takes
+ * every fifth call, so that many callers with few calls each cannot overload it together.
  *
- * <p>Changed under the lock of the host; read by any thread.
+ * <p>The baseline is the lowest window mean of the last 30 s, not the lowest latency, because hosts serve some calls
+ * from memory and others not.
+ *
+ * <p>Updated under the host's lock; readable from any thread.
  */
 final class HostConcurrencyLimit {
 
     private static final double ROOM_FIRST = 8;
     private static final double ROOM_MIN = 0.02;
     private static final double GROWTH = 0.02;
-    /** For a host that had no reason to shrink for a while. */
+    /** Growth if the limit has not decreased for a while. */
     private static final double GROWTH_CALM = 0.1;
 
     private static final long CALM_NANOS = 10_000_000_000L;
@@ -27,7 +29,7 @@ final class HostConcurrencyLimit {
     private static final double SHRINKING = 0.8;
     private static final double SLOW_TIMES = 2;
     private static final double SLOWER_THAN_FARTHER = 1.5;
-    /** What scheduling adds to an answer now and then is no sign of load. */
+    /** Tolerance for scheduling jitter, which is not a sign of load. */
     private static final double SLACK_NANOS = 1e6;
 
     private static final int WINDOW_CALLS_MIN = 10;
@@ -59,34 +61,34 @@ final class HostConcurrencyLimit {
         return room;
     }
 
-    /** @param chance drawn evenly from 0 to 1 */
+    /** @param chance a uniform random number from 0 to 1 */
     boolean takes(int pending, double chance) {
         double now = room;
         return now >= 1 ? pending < (int) now : pending == 0 && chance < now;
     }
 
     /**
-     * A call was answered.
+     * Records a response.
      *
-     * @param pending calls under way until then, itself included
-     * @param fartherNanos what an answer from farther away takes
+     * @param pending calls in flight, including this one
+     * @param fartherNanos latency of more distant hosts
      */
     void answered(int pending, double fartherNanos, long sentNanos, long nowNanos) {
         note(nowNanos - sentNanos, fartherNanos, sentNanos, nowNanos);
         double now = room;
         if (slow || pending * 2 < now) {
-            return; // what isn't used says nothing of how much more it would bear
+            return; // an unused limit is no evidence of more capacity
         }
         double growth = nowNanos - shrunkAtNanos < CALM_NANOS ? GROWTH : GROWTH_CALM;
         room = Math.min(roomMost, now + (growsFast ? 1 : growth * Math.min(1, now)));
     }
 
-    /** The host is well again: what it did before says little. */
+    /** Raises the limit to at least 1 when the host has recovered. */
     void recovered() {
         room = Math.max(room, 1);
     }
 
-    /** The host rejected a call, or did not answer it in time. */
+    /** Records a rejection or a timeout. */
     void refused(int pending, long sentNanos, long nowNanos) {
         shrink(pending, sentNanos, nowNanos);
     }
@@ -117,7 +119,7 @@ final class HostConcurrencyLimit {
 
     private void shrink(int pending, long sentNanos, long nowNanos) {
         if (everShrunk && sentNanos - shrunkAtNanos < 0) {
-            return; // sent before the last shrinking: it has answered for this one as well
+            return; // sent before the last decrease, which already accounts for it
         }
         double share = growsFast ? SHRINKING_FIRST : SHRINKING;
         room = Math.max(ROOM_MIN, Math.min(room, Math.max(1, pending)) * share);

@@ -5,20 +5,20 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import java.util.Collection;
 
-/** What tells of hosts, now and whenever they change, until it is closed. */
+/** Supplies the current host list and every change, until it is closed. */
 interface HostFeed extends AutoCloseable {
 
-    /** Is told of hosts. */
+    /** Receives host lists. */
     @FunctionalInterface
     interface Sink {
-        /** @param complete false where some hosts may be missing */
+        /** @param complete false if some hosts may be missing */
         void listed(Collection<Instance> instances, boolean complete);
 
-        /** The registry can't be asked at the moment. */
+        /** Called when a request to the registry fails. */
         default void unheard(RegistryException why) {}
     }
 
-    /** To be called once. */
+    /** Starts the feed. Call it only once. */
     void start(Sink sink);
 
     @Override

@@ -10,17 +10,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choice of the host for a call: of two at random in the nearest tier that has room, the one that does not hang, the one
- * that will probably answer clearly sooner, or else the one whose turn it is.
+ * Picks the host for an attempt by the power of two choices, in the nearest tier (node, zone, region, rest) that has
+ * spare capacity. If no tier has any, load is spread over all hosts.
  *
- * <p>Two suffice: the best of all would be the same for all callers, and be overrun. Turns make the load even where hosts are
- * alike; they move on with each call, by less for hosts of more weight, and stay when the list changes.
+ * <p>Of two random hosts, one that is not stalled wins, then one with at most half the expected latency. Otherwise
+ * weighted turns decide, because randomness or moving averages alone load equal hosts unevenly. A host's turn advances
+ * with each call, less so for a higher weight, and survives changes of the list. Two candidates are enough: the best of
+ * all hosts would be the same for every caller and would be overloaded.
+ *
+ * <p>Capacity is learned ({@link HostConcurrencyLimit}) because weights do not reveal it. Latency times pending calls
+ * would penalize hosts that serve many calls at once, and Envoy-style zone shares require knowing where the callers
+ * are.
  */
 final class HostPicker {
 
-    /** Random places that are looked at before all are looked through. */
+    /** Random draws before falling back to a linear scan. */
     private static final int DRAWS = 3;
-    /** One of two is clearly better where the other is expected to take this many times as long. */
+    /** A host wins outright if the other's expected latency is this many times higher. */
     private static final double CLEARLY = 2;
 
     private final boolean byChance;
@@ -37,13 +43,13 @@ final class HostPicker {
         this.random = random;
     }
 
-    /** A host with a permit of its breaker. */
+    /** A host and a permit from its circuit breaker. */
     record Chosen(TrackedHost host, long permit) {}
 
-    /** Nothing where no host may be called. Those that were tried come last. */
+    /** Returns a host, or empty if none may be called. Hosts already tried come last. */
     Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried) {
         long now = nanos.getAsLong();
-        // A probe's place may be taken by another thread between looking and taking it: look again, a few times.
+        // Another thread may take a probe slot between the check and the acquire, so try a few times.
         for (int i = 0; i < DRAWS; i++) {
             Query query = new Query(hosts, tried, now, random.nextDouble());
             TrackedHost best = query.best();
@@ -58,7 +64,7 @@ final class HostPicker {
         return Optional.empty();
     }
 
-    /** One look for a host. */
+    /** One search for a host. */
     private final class Query {
         private final HostSet hosts;
         private final List<TrackedHost> tried;
@@ -77,7 +83,7 @@ final class HostPicker {
 
         @Nullable
         TrackedHost best() {
-            // A call that has failed once has few attempts left: none to find out whether a host is well again.
+            // A retry has few attempts left, so it avoids hosts that may not have recovered.
             wary = !tried.isEmpty() && !byChance;
             TrackedHost best = untried();
             if (best == null && wary) {
@@ -92,9 +98,8 @@ final class HostPicker {
         }
 
         /**
-         * A probe of a host whose breaker is open, where all others' are as well: that several fail at once has more often
-         * one cause, such as a caller that stood still, than several, and is soon over. Of a single host, its breaker
-         * decides.
+         * Probes a host early if all breakers are open. Simultaneous failures usually have one short-lived cause, such
+         * as a pause of the caller. With a single host, its breaker decides as usual.
          */
         Optional<Chosen> early() {
             int size = hosts.all().size();
@@ -123,7 +128,7 @@ final class HostPicker {
                     return best;
                 }
             }
-            // Nobody has room: better an even load than the nearest overrun.
+            // No host has spare capacity: spread the load evenly instead of overloading the nearest.
             needsRoom = false;
             return spillOver ? of(hosts.all()) : null;
         }
@@ -192,7 +197,7 @@ final class HostPicker {
             boolean known = oneLatency > 0 && otherLatency > 0;
             double oneCost = queue(one) * (known ? oneLatency : 1);
             double otherCost = queue(other) * (known ? otherLatency : 1);
-            // One that starts slowly is idle, and gets calls in its turn all the same.
+            // A host in slow start is idle, but must still get calls only in its turn.
             if (oneCost * CLEARLY <= otherCost && !one.isStarting()) {
                 return one;
             }
@@ -202,7 +207,10 @@ final class HostPicker {
             return one.turn(turn, now) - other.turn(turn, now) <= 0 ? one : other;
         }
 
-        /** The call and those before it; weight counts for these only: of two that are idle, turns give each its share. */
+        /**
+         * Returns the queue length including the new call. Weight scales only the pending calls; between idle hosts,
+         * turns give each its share.
+         */
         private double queue(TrackedHost host) {
             return 1 + host.pending() * Instance.WEIGHT_DEFAULT / host.share(now);
         }

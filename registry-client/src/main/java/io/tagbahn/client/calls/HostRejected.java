@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The host did not take the call because it is overloaded, and did nothing for it: thrown by the function that makes the
- * call (for an HTTP status of 429, or of 503 with Retry-After), it has another host asked, and this one spared.
+ * The host is overloaded and did not execute the call. Throw this from the call's function, for example on HTTP 429, or
+ * 503 with {@code Retry-After}. The {@link Caller} then retries on another host and avoids this one.
  */
 public final class HostRejected extends CallFailure {
 
@@ -17,7 +17,11 @@ public final class HostRejected extends CallFailure {
         this(message, Optional.empty());
     }
 
-    /** @param retryAfter how long the host wants to be left alone */
+    /**
+     * Creates a rejection with a retry-after delay.
+     *
+     * @param retryAfter how long to send no calls to the host; capped at 30 s
+     */
     public HostRejected(String message, Optional<Duration> retryAfter) {
         super(message, null);
         this.retryAfter = Objects.requireNonNull(retryAfter, "retryAfter");

@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hosts that are known, and which of them take calls: the one owner of the list. What was seen of a host stays for as
- * long as the list names it, so that a change of the list is no new start for the others.
+ * Owns the list of known hosts and decides which of them take calls. A host keeps its statistics for as long as it is
+ * listed, so a list change does not reset the others.
  */
 final class HostRoster {
 
-    /** Hosts that are kept; what the list names besides is left out. */
+    /** Hosts beyond this number are ignored. */
     static final int HOSTS_MAX = 100_000;
 
-    /** A host that is missing from the list for less than this is the same one when it is back, and not a new one. */
+    /** A host that returns to the list within this time keeps its statistics and does not count as new. */
     private static final Duration REMEMBERED_FOR = Duration.ofSeconds(3);
 
     private static final int EJECTIONS_MAX = 10;
@@ -47,13 +47,13 @@ final class HostRoster {
     // Guarded by this.
     private Map<InstanceId, TrackedHost> tracked = new LinkedHashMap<>();
 
-    private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, the oldest first
+    private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
     private final RecoveryWindow refill;
-    /** The newest list, where it is complete and came too soon after an outage to take hosts away. */
+    /** The newest complete list, if it arrived too soon after an outage to remove hosts. */
     private Optional<List<Instance>> doubted = Optional.empty();
 
-    /** A host that was listed. */
+    /** A recently removed host. */
     private record Gone(TrackedHost host, long atNanos) {}
 
     HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters tally) {
@@ -70,14 +70,14 @@ final class HostRoster {
         return hosts;
     }
 
-    /** The first list that there is. */
+    /** Returns a future for the first host list. */
     CompletableFuture<HostSet> first() {
         return first;
     }
 
     /**
-     * The registry's list. One that is not complete adds hosts and takes none away. One that is empty has no effect for a
-     * while: more often than that all instances end at once, a registry forgets them.
+     * Applies a list from the registry. An incomplete list only adds hosts. An empty list takes effect only after
+     * {@code keepWhenEmpty}, because a restarted registry is more likely than all instances ending at once.
      */
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
@@ -96,8 +96,8 @@ final class HostRoster {
     }
 
     /**
-     * The registry is out of reach. It may come back knowing only those that have registered again, and the first of them
-     * is not to get all calls: for a while, lists take no host away.
+     * Records that the registry is unreachable. It may come back knowing only the instances that have registered again.
+     * So that the first of them does not get all calls, lists remove no hosts for a while.
      */
     synchronized void outage() {
         refill.unheard(nanos.getAsLong());
@@ -109,7 +109,7 @@ final class HostRoster {
         int came = 0;
         for (Instance instance : instances) {
             if (next.size() == HOSTS_MAX) {
-                log.warn("{} hosts are listed, {} are used", instances.size(), HOSTS_MAX);
+                log.warn("the registry lists {} hosts; using only the first {}", instances.size(), HOSTS_MAX);
                 break;
             }
             TrackedHost host = tracked.get(instance.id());
@@ -134,7 +134,7 @@ final class HostRoster {
         if (came > 0 || went > 0) {
             tally.tell(new CallEvent.HostsChanged(next.size(), came, went));
         }
-        log.debug("{} hosts, {} of them named, {} new", next.size(), named, came);
+        log.debug("{} hosts known, {} listed, {} new", next.size(), named, came);
     }
 
     private static boolean isAt(TrackedHost host, Instance instance) {
@@ -159,7 +159,7 @@ final class HostRoster {
         int distance = here.distanceTo(instance.locality());
         host.joinAt(turns.get(distance).get());
         if (late) {
-            host.startSlowly(now); // of those of the first list, all are alike
+            host.startSlowly(now); // hosts of the first list need no slow start
         }
         return host;
     }
@@ -168,11 +168,11 @@ final class HostRoster {
         if (to == CircuitBreaker.State.OPEN) {
             tally.count(CallerCounters.Count.BREAKERS_OPENED);
         }
-        log.info("breaker of {} {} -> {}", instance.address(), from, to);
+        log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
         tally.tell(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
     }
 
-    /** What is to be done now and then: hosts are compared, those left out come back, those kept for too long go. */
+    /** Periodic maintenance: removes hosts whose grace period is over, restores ejected hosts and ejects outliers. */
     synchronized void sweep() {
         long now = nanos.getAsLong();
         Duration keep = config.spread().keepWhenEmpty();
@@ -214,7 +214,7 @@ final class HostRoster {
             if (found.contains(place)) {
                 Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
                 tally.count(CallerCounters.Count.EJECTIONS);
-                log.info("{} is left out for {}: {}", host.instance().address(), outFor, records.get(place));
+                log.info("ejected {} for {}: {}", host.instance().address(), outFor, records.get(place));
                 tally.tell(new CallEvent.Ejected(host.instance(), outFor));
                 changed = true;
             } else if (records.get(place).calls() >= ejection.callsMin()) {
@@ -231,7 +231,7 @@ final class HostRoster {
         List<List<TrackedHost>> byDistance = Stream.generate(() -> (List<TrackedHost>) new ArrayList<TrackedHost>())
                 .limit(HostSet.TIERS)
                 .toList();
-        // Where those that did better are gone, a bad host is better than none.
+        // If only ejected hosts are left, a bad host is better than none.
         boolean noneBetter = tracked.values().stream()
                 .allMatch(each -> each.isEjected() || each.instance().weight() == 0);
         for (TrackedHost host : tracked.values()) {
@@ -255,7 +255,7 @@ final class HostRoster {
         return new HostSet.Tier(hosts.toArray(TrackedHost[]::new), turn);
     }
 
-    /** All hosts that are known, as they are seen at the moment. */
+    /** Returns a snapshot of all known hosts. */
     synchronized List<HostView> views() {
         long now = nanos.getAsLong();
         return tracked.values().stream().map(host -> host.view(now)).toList();

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The hosts that take calls, as they are until they change: immutable but for the turns, so that calls read it without a lock.
+ * A snapshot of the hosts that take calls. Immutable except for the turn counters, so calls read it without a lock.
  *
- * @param known whether the registry has said anything yet
- * @param tiers by distance, nearest first, each with at least one host
- * @param all of them together
+ * @param known whether a list has been received yet
+ * @param tiers hosts by distance, nearest first; no tier is empty
+ * @param all the hosts of all tiers
  */
 record HostSet(boolean known, List<Tier> tiers, Tier all) {
 
-    /** Distances there are. */
+    /** The number of distances: node, zone, region, elsewhere. */
     static final int TIERS = 4;
 
     static final HostSet UNKNOWN = new HostSet(false, List.of(), new Tier(new TrackedHost[0], new AtomicLong()));
@@ -25,7 +25,7 @@ record HostSet(boolean known, List<Tier> tiers, Tier all) {
     /** Hosts that are equally near. */
     static final class Tier {
         private final TrackedHost[] hosts;
-        /** The turn of the host that got the last call; goes on when the hosts change. */
+        /** The turn of the host that got the last call. Carries over when the hosts change. */
         private final AtomicLong turn;
 
         Tier(TrackedHost[] hosts, AtomicLong turn) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-/** Whether a call may be carried out twice without harm: the caller's word, which decides what may be repeated. */
+/** Declares whether a call can safely be executed twice, which determines when it is retried. */
 public enum Idempotency {
-    /** Carried out twice, it is as if carried out once: may be repeated whatever became of it. */
+    /** Executing the call twice has the same effect as once. It may be retried even if its outcome is unknown. */
     IDEMPOTENT,
-    /** Is repeated only where it is certain that the host did not carry it out. */
+    /** The call is retried only if the host certainly did not execute it: it was not sent, or was rejected. */
     NOT_IDEMPOTENT
 }

@@ -13,15 +13,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What the registry has said of a target's instances, and what of it is believed.
+ * Protects a target's instance list against suspicious removals.
  *
- * <p>A list that lacks instances takes them away at once, unless there is reason to doubt it: it says of itself that it is
- * incomplete; it is empty; or the registry could not be asked for a while just before, and may have been started anew,
- * knowing only those that have registered again. Then what it lacks is kept for {@link #DOUBT}.
+ * <p>Instances missing from a new list are removed immediately, unless the list is marked incomplete, is empty, or
+ * follows an outage (a restarted registry knows only the instances that have registered again). In those cases they are
+ * retained for {@link #DOUBT}.
  */
 final class InstanceListGuard {
 
-    /** A lease, in which everybody who is alive has registered again. */
+    /** One default lease, within which every live instance registers again. */
     static final Duration DOUBT = Duration.ofSeconds(30);
 
     private final RecoveryWindow refill = new RecoveryWindow(DOUBT);
@@ -52,13 +52,13 @@ final class InstanceListGuard {
         refill.unheard(nowNanos);
     }
 
-    /** Absent where the registry has not said anything yet. */
+    /** Returns the effective list, or empty before the first response. */
     Optional<List<Instance>> believed(long nowNanos) {
         settle(nowNanos);
         return shown;
     }
 
-    /** How long until what is believed changes by time alone; absent where nothing is doubted. */
+    /** Returns the time until retained instances are removed, or empty if none are retained. */
     Optional<Duration> doubtLeft(long nowNanos) {
         settle(nowNanos);
         return doubtedUntil.isPresent()

@@ -14,28 +14,28 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The instances of a target, kept up to date by the registry until this is closed: for load balancers other than
+ * Keeps the instance list of a target up to date until it is closed. Use it to feed a load balancer other than
  * {@link Caller}.
  *
- * <p>While the registry can't be asked, the last list stands. Instances that are missing from an incomplete or empty answer,
- * or from one that follows an outage of the registry, are kept for 30 s: a registry that was started anew knows only those
- * that have registered again. The listener is told when they go.
+ * <p>While the registry is unavailable, the last list stays in effect. Instances missing from a list that is
+ * incomplete, is empty or follows an outage are retained for 30 s, because a restarted registry knows only the
+ * instances that have registered again. The listener is notified when they are removed.
  *
- * <p>Safe for use by many threads.
+ * <p>Thread-safe.
  */
 public final class InstanceWatch implements AutoCloseable {
 
-    /** Is told of changes, on the thread {@code tagbahn-client-callbacks}, one after another. */
+    /** Receives changes in order, on the thread {@code tagbahn-client-callbacks}. */
     @FunctionalInterface
     public interface Listener {
 
-        /** One that is told nothing. */
+        /** A listener that ignores all changes. */
         Listener NONE = instances -> {};
 
-        /** The whole present list: the first one, and each that differs. */
+        /** Called with the full current list: once initially, and then whenever it changes. */
         void changed(List<Instance> instances);
 
-        /** The registry can't be asked at the moment; the watch goes on. */
+        /** Called when a request to the registry fails. The last list stays in effect. */
         default void failed(RegistryException why) {}
     }
 
@@ -52,7 +52,7 @@ public final class InstanceWatch implements AutoCloseable {
     private boolean waking;
     private volatile boolean closed;
 
-    /** @param after runs a task after a delay, on the thread on which the feed tells */
+    /** @param after runs a task after a delay, on the thread that delivers the feed's updates */
     InstanceWatch(
             CallTarget target,
             HostFeed feed,
@@ -92,7 +92,7 @@ public final class InstanceWatch implements AutoCloseable {
             changed = !now.equals(told);
             told = now;
             Optional<Duration> doubtLeft = heard.doubtLeft(nowNanos);
-            // One waiting task is enough: a later doubt ends later, and is waited for from there.
+            // One scheduled task is enough: a later grace period ends later, and that task schedules the next.
             if (doubtLeft.isPresent() && !waking) {
                 waking = true;
                 after.accept(doubtLeft.get(), this::wake);
@@ -112,10 +112,10 @@ public final class InstanceWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to watch; returns at once.
+     * Starts watching and returns immediately.
      *
-     * @param registry stays open as long as this
-     * @throws io.tagbahn.model.InvalidArgument where one of the target's tags is none
+     * @param registry must stay open while the watch is in use
+     * @throws io.tagbahn.model.InvalidArgument if a tag of the target is invalid
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
         return new InstanceWatch(
@@ -126,19 +126,19 @@ public final class InstanceWatch implements AutoCloseable {
         return target;
     }
 
-    /** The instances as they are now, live ones and none twice; absent where the registry has not said anything yet. */
+    /** Returns the current live instances without duplicates, or empty before the first list has arrived. */
     public Optional<List<Instance>> instances() {
         synchronized (heard) {
             return heard.believed(nanos.getAsLong());
         }
     }
 
-    /** Completes with the first list, however long that takes. */
+    /** Returns a stage that completes with the first list. It has no timeout. */
     public CompletionStage<List<Instance>> first() {
         return first.minimalCompletionStage();
     }
 
-    /** Nothing is told any more; what is known stays readable. May be called again. */
+    /** Stops the watch and its notifications. The last list stays readable. Idempotent. */
     @Override
     public void close() {
         closed = true;

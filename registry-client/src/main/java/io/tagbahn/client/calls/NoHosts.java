@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-/** No host is known that takes calls. */
+/** The target has no available host, or the first host list did not arrive within the deadline. */
 public final class NoHosts extends CallFailure {
 
     NoHosts(String message) {

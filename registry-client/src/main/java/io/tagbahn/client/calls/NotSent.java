@@ -2,8 +2,8 @@
 package io.tagbahn.client.calls;
 
 /**
- * The call certainly did not reach a host: thrown by the function that makes it, it allows another host to be asked whatever
- * the call does; thrown by {@link Caller}, no host could be reached.
+ * The call certainly did not reach a host. Throw this from the call's function to allow a retry on another host, even
+ * if the call is not idempotent. A {@link Caller} throws it if it could reach no host.
  */
 public final class NotSent extends CallFailure {
 

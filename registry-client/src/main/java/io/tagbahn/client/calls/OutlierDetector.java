@@ -6,12 +6,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Which hosts do so much worse than the others that they are better left out for a while. */
+/** Finds the hosts whose failure rate or latency is so much worse than the others' that they should be ejected. */
 final class OutlierDetector {
 
-    /** Latencies are compared among at least so many hosts, of which one is an outlier: of two, either may be the usual. */
+    /** Hosts needed to compare latencies. With only two, either could be the normal one. */
     private static final int COMPARED_MIN = 3;
-    /** Differences shorter than this don't matter to anybody. */
+    /** Smaller latency differences are ignored. */
     private static final double LATENCY_NANOS_MIN = 5e6;
 
     private final EjectionConfig config;
@@ -21,10 +21,10 @@ final class OutlierDetector {
     }
 
     /**
-     * What a host did since the last time.
+     * A host's statistics for the last interval.
      *
-     * @param distance of those that are as near, latencies are compared
-     * @param latencyNanos mean of its answers; 0 where there was none
+     * @param distance latencies are compared only at the same distance
+     * @param latencyNanos mean response time; 0 if there was no response
      */
     record Figures(int calls, int failures, int distance, double latencyNanos) {
 
@@ -34,10 +34,10 @@ final class OutlierDetector {
     }
 
     /**
-     * The places of those to be left out, worst first.
+     * Returns the indexes of the hosts to eject, worst first.
      *
-     * @param hosts that are in
-     * @param out number of hosts that are out already
+     * @param hosts the hosts that are not ejected
+     * @param out number of hosts already ejected
      */
     List<Integer> of(List<Figures> hosts, int out) {
         int all = hosts.size() + out;
@@ -75,7 +75,7 @@ final class OutlierDetector {
                 && host.latencyNanos() > usual + LATENCY_NANOS_MIN;
     }
 
-    /** The lower one of two in the middle: of two hosts, the better one says what is usual. */
+    /** Returns the lower median, so that of two hosts the better one is the norm. */
     private static double median(double[] values) {
         Arrays.sort(values);
         return values.length == 0 ? 0 : values[(values.length - 1) / 2];

@@ -4,9 +4,12 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** The while after an outage in which a registry, perhaps started anew, knows only those that have registered again. */
+/**
+ * The grace period after an outage, during which a restarted registry may know only the instances that have registered
+ * again.
+ */
 final class RecoveryWindow {
-    /** A registry whose failures went on for less than this has not lost what it knew. */
+    /** A shorter run of failures is not treated as a possible restart. */
     static final Duration OUTAGE_MIN = Duration.ofSeconds(2);
 
     private final long lengthNanos;
@@ -18,13 +21,16 @@ final class RecoveryWindow {
         this.lengthNanos = length.toNanos();
     }
 
-    /** The registry could not be asked. */
+    /** Records a failed request to the registry. */
     void unheard(long nowNanos) {
         firstFailure = OptionalLong.of(firstFailure.orElse(nowNanos));
         lastFailure = nowNanos;
     }
 
-    /** It has sent a list. One that comes back with nothing changed sends none: a much later one is an ordinary change. */
+    /**
+     * Records a list from the registry. A registry that recovers with no changes sends none, so a list that arrives
+     * much later is an ordinary change.
+     */
     void heard(long nowNanos) {
         boolean wasGone = lastFailure - firstFailure.orElse(lastFailure) >= OUTAGE_MIN.toNanos();
         if (wasGone && nowNanos - lastFailure < lengthNanos) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The hosts that the registry tells of: a watch, so that the list is fresh without a call for each change or each hit. */
+/** Feeds host lists from a registry watch, so that calls need no lookup of their own. */
 final class RegistryFeed implements HostFeed {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
@@ -66,7 +66,7 @@ final class RegistryFeed implements HostFeed {
                         () -> registry.semanticDiscoverAsync(query, Optional.empty())));
     }
 
-    /** How an answer is read. */
+    /** Extracts a value from a result. */
     private interface Reading<A, R> {
         R of(A answer);
     }
@@ -86,18 +86,18 @@ final class RegistryFeed implements HostFeed {
 
             @Override
             public void failed(RegistryException error) {
-                // Unlike an outage it does not pass by itself, and a list that stands would hide it.
+                // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
                 if (error instanceof Unauthorized
                         && refusals.refused(registry.nanos().getAsLong())) {
-                    log.warn("the registry refuses to tell the hosts of {}: {}", target, error.getMessage());
+                    log.warn("not authorized to watch the hosts of {}: {}", target, error.getMessage());
                 } else {
-                    log.debug("hosts of {} can't be asked for at the moment: {}", target, error.getMessage());
+                    log.debug("cannot watch the hosts of {}: {}", target, error.getMessage());
                 }
                 sink.unheard(error);
                 if (told) {
-                    return; // the last list stands
+                    return; // keep the last list
                 }
-                // The client may hold an answer from before.
+                // Fall back on a result in the client's cache, if there is one.
                 asking.get().thenAccept(answer -> {
                     if (!told) {
                         sink.listed(instances.of(answer), false);

@@ -4,13 +4,14 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 
 /**
- * How often a call is made, and how much all calls together may be repeated.
+ * Retry settings of a {@link Caller}. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param attemptsMax of one call, the first included; 1..16
- * @param backoffMin bound of the random pause before the first repetition, doubles with each further one; 1 ms to 1 h
- * @param backoffMax the bound however often it doubled; backoffMin to 1 h
- * @param budgetShare repetitions for each call that is made, over 10 s; 0..1
- * @param budgetPerSecond repetitions for each second besides; 0..100000
+ * @param attemptsMax attempts per call, including the first; 1 to 16, default 3
+ * @param backoffMin upper bound of the random delay before the first retry; doubles with each further retry; 1 ms to 1
+ *     h, default 10 ms
+ * @param backoffMax cap on that bound; {@code backoffMin} to 1 h, default 1 s
+ * @param budgetShare the retry budget as a fraction of the calls in the last 10 s; 0 to 1, default 0.2
+ * @param budgetPerSecond retries allowed in addition to {@code budgetShare}; 0 to 100,000, default 10
  */
 public record RetryConfig(
         int attemptsMax, Duration backoffMin, Duration backoffMax, double budgetShare, double budgetPerSecond) {
@@ -25,12 +26,12 @@ public record RetryConfig(
         Limits.check("retry.budgetPerSecond", budgetPerSecond, 0, 100_000);
     }
 
-    /** Three attempts, pauses of up to 10 ms that double up to 1 s, a budget of a fifth and ten a second. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static RetryConfig defaults() {
         return new RetryConfig(3, Duration.ofMillis(10), Duration.ofSeconds(1), 0.2, 10);
     }
 
-    /** One attempt. */
+    /** Returns settings with a single attempt and no retries. */
     public static RetryConfig none() {
         return defaults().withAttemptsMax(1);
     }

@@ -5,23 +5,25 @@ import io.tagbahn.model.Locality;
 import java.time.Duration;
 
 /**
- * Which of the hosts that work gets a call.
+ * Load-balancing settings of a {@link Caller}: how calls are spread over the healthy hosts. A value outside its range
+ * causes an {@link IllegalArgumentException}.
  *
- * @param choice by what one of them is chosen
- * @param here where the caller runs; {@link Locality#UNKNOWN} treats all hosts as equally near
- * @param spillOver whether calls go to hosts farther away where the near ones have no room; without, the nearest take all
- * @param slowStart how long a host that is new, or comes back, takes to get its full share; 0 to 1 h
- * @param keepWhenEmpty how long the hosts known are kept where the registry names none any more, or was out of
- *     reach and may have forgotten some; 0 to 1 h
+ * @param choice the load-balancing algorithm; default {@link Choice#BALANCED}
+ * @param here the caller's locality; {@link Locality#UNKNOWN} (the default) treats all hosts as equally near
+ * @param spillOver whether calls go to more distant hosts when the nearest are at capacity; if false, the nearest take
+ *     all calls; default true
+ * @param slowStart time for a new or returning host to ramp up to its full share; 0 to 1 h, default 10 s
+ * @param keepWhenEmpty how long known hosts are retained if the registry returns an empty list, or may have forgotten
+ *     some during an outage; 0 to 1 h, default 30 s (one default lease)
  */
 public record SpreadConfig(
         Choice choice, Locality here, boolean spillOver, Duration slowStart, Duration keepWhenEmpty) {
 
-    /** By what one of the hosts that may be called is chosen. */
+    /** The load-balancing algorithm. */
     public enum Choice {
-        /** The better of two of the nearest that have room. */
+        /** The better of two random hosts in the nearest tier with spare capacity (power of two choices). */
         BALANCED,
-        /** By chance alone, wherever they are: what others are compared with. */
+        /** A random host, ignoring locality and load. Useful as a baseline for comparisons. */
         RANDOM
     }
 
@@ -30,7 +32,7 @@ public record SpreadConfig(
         Limits.check("spread.keepWhenEmpty", keepWhenEmpty, Duration.ZERO, Limits.TIME_MAX);
     }
 
-    /** Nowhere in particular; a slow start of 10 s; hosts kept for 30 s, as long as a lease lasts by default. */
+    /** Returns the defaults, which are listed with the record's components. */
     public static SpreadConfig defaults() {
         return new SpreadConfig(
                 Choice.BALANCED, Locality.UNKNOWN, true, Duration.ofSeconds(10), Duration.ofSeconds(30));

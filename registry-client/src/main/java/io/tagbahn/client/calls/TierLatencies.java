@@ -3,12 +3,12 @@ package io.tagbahn.client.calls;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** How long answers take from hosts of each distance, on the way and all: moving averages of about the last 20 answers. */
+/** Response times per distance, including the network: moving averages over about the last 20 responses. */
 final class TierLatencies {
 
     private static final double NEWEST = 0.05;
     private static final int ANSWERS_MIN = 10;
-    /** What nobody has measured since says nothing any more. */
+    /** An average without a sample for this long is ignored. */
     private static final long OLD_NANOS = 30_000_000_000L;
 
     private record Mean(double nanos, int answers, long atNanos) {
@@ -31,7 +31,7 @@ final class TierLatencies {
         means.updateAndGet(distance, mean -> mean.with(latencyNanos, nowNanos));
     }
 
-    /** The best that is to be had farther away; infinite where nothing is known. */
+    /** Returns the lowest latency of any more distant tier, or infinity if none is known. */
     double fartherNanos(int distance, long nowNanos) {
         double best = Double.POSITIVE_INFINITY;
         for (int farther = distance + 1; farther < HostSet.TIERS; farther++) {

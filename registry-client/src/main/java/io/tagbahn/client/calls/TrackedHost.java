@@ -8,22 +8,22 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A host and what this caller has seen of it; it stays the same object for as long as the host is listed. */
+/** A host and this caller's statistics about it. The object lives for as long as the host is listed. */
 final class TrackedHost {
 
-    /** No host is left alone for longer at its own word: it may be mistaken, and can say so again. */
+    /** Cap on a host's retry-after delay. The host may be wrong, and it can always ask again. */
     static final Duration REST_MAX = Duration.ofSeconds(30);
 
     private static final Duration LATENCY_DECAY = Duration.ofSeconds(5);
-    /** By how much a call moves on the turn of a host of weight 1. */
+    /** How far one call advances the turn of a host of weight 1. */
     private static final double STEP = 1L << 28;
-    /** Hosts that start slowly begin with this part of their share. */
+    /** Fraction of its share with which a host begins slow start. */
     private static final double RAMP_MIN = 0.1;
-    /** A host that had no calls for a while gets no more than so many in a row for it. */
+    /** A host that was idle for a while catches up with at most this many consecutive calls. */
     private static final int TURNS_KEPT = 8;
-    /** One that has said nothing for so many times as long as its answers take stalls. */
+    /** A host is stalled if it has been silent for this multiple of its usual latency. */
     private static final double STALLING_TIMES = 3;
-    /** What scheduling takes now and then is no stalling. */
+    /** Shorter silences may be scheduling jitter and do not count as stalls. */
     private static final double STALLING_NANOS_MIN = 10e6;
 
     private static final int SPARED_MAX = 10_000;
@@ -33,7 +33,7 @@ final class TrackedHost {
     private final TierLatencies latencies;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
-    /** Where it is in the order of turns; the lower of two is due. */
+    /** The host's virtual time in weighted round robin. Of two hosts, the one with the lower turn is next. */
     private final AtomicLong turn = new AtomicLong();
 
     private volatile Instance instance;
@@ -44,18 +44,21 @@ final class TrackedHost {
     private volatile boolean answered;
     private volatile boolean failedLast;
     private volatile boolean ramping;
-    /** Since when it has said nothing to the calls under way; means something while there are some. */
+    /** When the host last responded, or stopped being idle. Meaningful only while calls are in flight. */
     private volatile long quietSinceNanos;
-    /** Calls that went elsewhere because it was silent. */
+    /**
+     * Calls diverted because the host was stalled. They count as failures if its pending call times out; otherwise the
+     * breaker would never open.
+     */
     private final AtomicInteger spared = new AtomicInteger();
 
-    /** What it did since the hosts were compared; guarded by this. */
+    /** Statistics since the last outlier check. Guarded by this. */
     private int calls;
 
     private int failures;
     private long latencySumNanos;
 
-    /** Of the roster only. */
+    /** Accessed only by the roster. */
     private boolean ejected;
 
     private long ejectedUntilNanos;
@@ -93,24 +96,24 @@ final class TrackedHost {
         return room;
     }
 
-    /** The registry's newest word on it. */
+    /** Applies the registry's newest data. */
     void is(Instance now, int nowDistance) {
         instance = now;
         distance = nowDistance;
     }
 
-    /** From now on it gets its share bit by bit. */
+    /** Begins slow start, which ramps up the host's share of the calls. */
     void startSlowly(long nowNanos) {
         rampFromNanos = nowNanos;
         ramping = slowStartNanos > 0;
     }
 
-    /** Whether it is on its way to its full share. */
+    /** Returns whether the host is in slow start. */
     boolean isStarting() {
         return ramping;
     }
 
-    /** Its share of the calls, as it is at the moment. */
+    /** Returns the host's weight, reduced during slow start. */
     double share(long nowNanos) {
         double weight = instance.weight();
         if (!ramping) {
@@ -123,14 +126,14 @@ final class TrackedHost {
         return weight * Math.max(RAMP_MIN, Math.min(1, ramp));
     }
 
-    /** How long an answer takes, about; 0 where nothing is known, or what is known is from before it failed. */
+    /** Returns the estimated latency, or 0 if it is unknown or predates a failure. */
     double latencyNanos(long nowNanos) {
         return answered && !isFailing() ? latency.now(nowNanos, LATENCY_DECAY) : 0;
     }
 
     /**
-     * Whether calls are under way and it has been silent for clearly longer than its answers take: it hangs, more often than
-     * not, and calls would find out only by their timeouts.
+     * Returns whether the host has calls in flight and has been silent for much longer than its usual latency. It is
+     * probably hung, which further calls would discover only by timing out.
      */
     boolean stalls(long nowNanos) {
         if (pending.get() == 0) {
@@ -140,12 +143,12 @@ final class TrackedHost {
         return usualNanos > 0 && nowNanos - quietSinceNanos > Math.max(STALLING_NANOS_MIN, STALLING_TIMES * usualNanos);
     }
 
-    /** Whether its last call failed, or it stalls: too little for its breaker to open. */
+    /** Returns whether the last call failed or the host is stalled, even though its breaker is not open. */
     boolean isSuspect(long nowNanos) {
         return failedLast || stalls(nowNanos);
     }
 
-    /** A call went to another host because this one stalls. */
+    /** Records that a call was diverted because the host is stalled. */
     void spare() {
         spared.updateAndGet(before -> Math.min(SPARED_MAX, before + 1));
     }
@@ -154,13 +157,13 @@ final class TrackedHost {
         return breaker.isPresent() && breaker.get().state() != CircuitBreaker.State.CLOSED;
     }
 
-    /** Whether it may be called: it is not at rest, and its breaker would let a call through. */
+    /** Returns whether the host may be called: no retry-after delay is active, and its breaker would admit a call. */
     boolean isOpen(long nowNanos) {
         return nowNanos - restUntilNanos >= 0
                 && (breaker.isEmpty() || breaker.get().admits(nowNanos));
     }
 
-    /** Whether the time is over for which it has asked to be left alone. */
+    /** Returns whether the host's retry-after delay is over. */
     boolean isRested(long nowNanos) {
         return nowNanos - restUntilNanos >= 0;
     }
@@ -171,17 +174,17 @@ final class TrackedHost {
 
     // ------------------------------------------------------------ turns
 
-    /** Its turn, not further behind the others' than some calls. */
+    /** Returns the host's turn, at most a few calls behind the others'. */
     long turn(long othersTurn, long nowNanos) {
         return Math.max(turn.get(), othersTurn - TURNS_KEPT * step(nowNanos));
     }
 
-    /** Comes in at the others' turn. */
+    /** Starts the host at the others' turn. */
     void joinAt(long othersTurn) {
         turn.set(othersTurn);
     }
 
-    /** It has got a call. */
+    /** Advances the turn for one call and returns its previous value. */
     long takeTurn(long othersTurn, long nowNanos) {
         long step = step(nowNanos);
         long least = othersTurn - TURNS_KEPT * step;
@@ -194,12 +197,12 @@ final class TrackedHost {
 
     // ------------------------------------------------------------ calls
 
-    /** A permit for a call, or {@link CircuitBreaker#REFUSED}; one that is got has to be settled. */
+    /** Returns a permit, which must later be settled, or {@link CircuitBreaker#REFUSED}. */
     long acquire(long nowNanos) {
         return counted(breaker.map(CircuitBreaker::acquire).orElse(0L), nowNanos);
     }
 
-    /** The same where no other host is left. */
+    /** Like {@link #acquire}, for a call that no other host can take. */
     long acquireEarly(long nowNanos) {
         return counted(breaker.map(CircuitBreaker::acquireEarly).orElse(0L), nowNanos);
     }
@@ -215,9 +218,9 @@ final class TrackedHost {
     }
 
     /**
-     * A call is through; to be said once for each permit.
+     * Records the end of an attempt. Call it exactly once per permit.
      *
-     * @param timedOut whether it took all the time that it had
+     * @param timedOut whether the attempt used up its timeout
      */
     void settle(long permit, FailureOrAnswer outcome, long sentNanos, long nowNanos, boolean timedOut) {
         int under = pending.getAndDecrement();
@@ -225,7 +228,7 @@ final class TrackedHost {
         switch (outcome) {
             case ANSWER -> breaker.ifPresent(each -> each.succeeded(permit));
             case HOST_FAILURE -> {
-                // It was silent all the time: those that were kept from it would have failed too.
+                // If it was silent throughout, the diverted calls would have failed too.
                 boolean silent = timedOut && quietSinceNanos - sentNanos <= 0;
                 int others = silent ? spared.getAndSet(0) : 0;
                 breaker.ifPresent(each -> each.failed(permit, others));
@@ -263,7 +266,7 @@ final class TrackedHost {
         }
     }
 
-    /** What became of a call, as far as it says something of the host. */
+    /** What the outcome of an attempt says about the host. */
     enum FailureOrAnswer {
         ANSWER,
         HOST_FAILURE,
@@ -271,16 +274,16 @@ final class TrackedHost {
         NOTHING
     }
 
-    /** It has asked to be left alone. */
+    /** Pauses calls to the host for the retry-after delay that it requested. */
     void rest(Duration duration, long nowNanos) {
         if (!duration.isNegative()) {
             restUntilNanos = nowNanos + (duration.compareTo(REST_MAX) < 0 ? duration : REST_MAX).toNanos();
         }
     }
 
-    // ------------------------------------------------------------ comparing; by the roster
+    // ------------------------------------------------------------ outlier ejection, used by the roster
 
-    /** What it did since this was asked last. */
+    /** Returns the statistics since the last call of this method and resets them. */
     synchronized OutlierDetector.Figures takeRecord() {
         int good = calls - failures;
         OutlierDetector.Figures taken =
@@ -295,7 +298,7 @@ final class TrackedHost {
         return ejected;
     }
 
-    /** Left out; each time in a row for longer. Tells for how long. */
+    /** Ejects the host and returns the ejection time, which grows with each consecutive ejection. */
     Duration eject(Duration once, int timesMax, long nowNanos) {
         ejected = true;
         ejections = Math.min(ejections + 1, timesMax);
@@ -304,17 +307,17 @@ final class TrackedHost {
         return out;
     }
 
-    /** Whether it is out and its time is over; then it is in again. */
+    /** Restores the host if its ejection time is over. Returns whether it did. */
     boolean returns(long nowNanos) {
         if (!ejected || nowNanos - ejectedUntilNanos < 0) {
             return false;
         }
         ejected = false;
-        answered = false; // by what it was left out for, nobody would call it
+        answered = false; // forget the old latency, or the host would never be picked
         return true;
     }
 
-    /** It did well: the next time that it is left out is a little shorter. */
+    /** Shortens the next ejection after a healthy interval. */
     void forgive() {
         ejections = Math.max(0, ejections - 1);
     }

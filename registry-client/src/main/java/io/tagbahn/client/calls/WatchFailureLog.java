@@ -4,18 +4,18 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Refusals of a watch that follow one another, and are worth one line of the log together. */
+/** Collapses consecutive authorization failures of a watch into one log line. */
 final class WatchFailureLog {
 
     /**
-     * A watch that is let in again tells nothing while its answer stays the same; one that is refused asks every few
-     * seconds. So silence ends a spell too.
+     * A quiet period also ends a run of failures: a denied watch retries every few seconds, while one that is
+     * authorized again reports nothing until its result changes.
      */
     static final Duration QUIET = Duration.ofSeconds(30);
 
     private OptionalLong lastNanos = OptionalLong.empty();
 
-    /** Notes a refusal, and says whether it is the first of a spell. */
+    /** Records a failure and returns whether it is the first of a run. */
     synchronized boolean refused(long nowNanos) {
         boolean first = lastNanos.isEmpty() || nowNanos - lastNanos.getAsLong() >= QUIET.toNanos();
         lastNanos = OptionalLong.of(nowNanos);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Calls to services: {@link io.tagbahn.client.calls.Caller} finds the hosts through the registry, picks one for each call
- * and guards the call.
+ * Load-balanced, fault-tolerant calls to services. {@link io.tagbahn.client.calls.Caller} finds a service's instances
+ * ("hosts") through the registry, picks one for each attempt, and applies deadlines, retries and circuit breakers.
  *
- * <p>What is decided here is decided by cores that are given time and chance: circuit breaker, room, outliers, choice.
+ * <p>The circuit breaker, concurrency limit, outlier detector and host picker take time and randomness as inputs.
+ * resilience4j is not used: a half-open permit that is never released blocks its breaker, and its decorators wrap a
+ * single call, whereas this package needs a breaker and a bulkhead per host with one shared retry budget.
  */
 @NullMarked
 package io.tagbahn.client.calls;

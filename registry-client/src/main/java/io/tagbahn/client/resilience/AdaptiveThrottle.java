@@ -6,19 +6,22 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Rejection by the caller itself of what would most likely be rejected anyway: of the requests of the last two minutes, a
- * call fails here with the probability (requests − 2·accepts) ÷ (requests + 1), so that who is overloaded gets at most about
- * twice what it accepts.
+ * Client-side throttling: rejects requests locally if the server would probably reject them anyway. A request is
+ * dropped with probability {@code (requests - multiplier * accepts) / (requests + 1)}, counted over a sliding window,
+ * so an overloaded server receives at most about {@code multiplier} times what it accepts.
  *
- * <p>Over two minutes alone, a client would go on rejecting for most of that time after the overload has ended. So the same
- * is asked of the last second, and the lower of the two holds: what is sent doubles each second as long as all of it is
- * accepted. These are the {@linkplain #standard standard} figures. Safe for use by many threads.
+ * <p>With the long window alone, a client would keep throttling long after the overload has ended. The probability is
+ * therefore also computed over a short window, and the lower value applies. With the {@linkplain #standard standard}
+ * settings, the send rate doubles every second while all requests are accepted. For the same reason, a client with a
+ * healthy history starts throttling only after some seconds of overload.
+ *
+ * <p>Thread-safe.
  *
  * @see <a href="https://sre.google/sre-book/handling-overload/">Site Reliability Engineering, Handling Overload</a>
  */
 public final class AdaptiveThrottle {
 
-    /** Out of fewer nothing can be told, and fewer are no load. */
+    /** Nothing is throttled below this many requests: they are too few to judge by, and no real load. */
     static final int REQUESTS_MIN = 10;
 
     private static final int REQUESTS = 0;
@@ -31,17 +34,19 @@ public final class AdaptiveThrottle {
     private final SlidingCounts recent; // guarded by this
 
     /**
-     * @param multiplier requests let through for each that is accepted, above 1
-     * @param window over which is counted
-     * @param recent the last part of it, that ends the throttling
+     * Creates a throttle.
+     *
+     * @param multiplier requests sent per accepted request; greater than 1
+     * @param window the long window
+     * @param recent the short window that ends throttling; positive and at most {@code window}
      */
     public AdaptiveThrottle(
             double multiplier, Duration window, Duration recent, LongSupplier nanos, RandomGenerator random) {
         if (!(multiplier > 1)) {
-            throw new IllegalArgumentException("multiplier " + multiplier + " is not above 1");
+            throw new IllegalArgumentException("multiplier must be greater than 1, got " + multiplier);
         }
         if (recent.isNegative() || recent.isZero() || recent.compareTo(window) > 0) {
-            throw new IllegalArgumentException("recent " + recent + " is not within 0.." + window);
+            throw new IllegalArgumentException("recent must be positive and at most " + window + ", got " + recent);
         }
         this.multiplier = multiplier;
         this.nanos = nanos;
@@ -51,20 +56,23 @@ public final class AdaptiveThrottle {
         this.recent = new SlidingCounts(2, recent, now);
     }
 
-    /** Twice what is accepted, over two minutes and over the last second. */
+    /** Returns a throttle with multiplier 2 and windows of two minutes and one second. */
     public static AdaptiveThrottle standard(LongSupplier nanos, RandomGenerator random) {
         return new AdaptiveThrottle(2, Duration.ofMinutes(2), Duration.ofSeconds(1), nanos, random);
     }
 
     /**
-     * One and a half times what is accepted, for a server whose answers cost so little that its rejections count. With
-     * half a second for the recent part it ends as soon as the {@linkplain #standard standard} one.
+     * Returns a throttle with multiplier 1.5, for servers on which a rejection costs nearly as much as a response. Its
+     * short window is half a second, so it recovers as fast as the {@linkplain #standard standard} one.
      */
     public static AdaptiveThrottle tight(LongSupplier nanos, RandomGenerator random) {
         return new AdaptiveThrottle(1.5, Duration.ofMinutes(2), Duration.ofMillis(500), nanos, random);
     }
 
-    /** Whether a request may be sent; one that may not is counted by this, one that may by its outcome. */
+    /**
+     * Returns whether a request may be sent. A dropped request is counted here; report the outcome of a sent one with
+     * {@link #accepted} or {@link #rejected}.
+     */
     public synchronized boolean admits() {
         double refused = refusedShare();
         if (refused <= 0 || random.nextDouble() >= refused) {
@@ -74,27 +82,30 @@ public final class AdaptiveThrottle {
         return false;
     }
 
-    /** A request was accepted, whatever became of it then. */
+    /** Records that the server accepted a request, whatever its result. */
     public synchronized void accepted() {
         long now = nanos.getAsLong();
         count(REQUESTS, now);
         count(ACCEPTS, now);
     }
 
-    /** A request was rejected for overload. What could not be delivered, or got no answer, is neither. */
+    /**
+     * Records that the server rejected a request because of overload. Undelivered and unanswered requests count as
+     * neither accepted nor rejected.
+     */
     public synchronized void rejected() {
         count(REQUESTS, nanos.getAsLong());
     }
 
     /**
-     * Whether enough requests were accepted of late for this to know how many may be sent. Such a caller meets a
-     * rejection every moment of an overload: were it to pause for each, it would leave its share unused.
+     * Returns whether enough requests were accepted recently to estimate the sustainable rate. Such a caller sees
+     * rejections throughout an overload; if it paused for each one, it would leave its share of the capacity unused.
      */
     public synchronized boolean knowsItsShare() {
         return recent.sum(ACCEPTS, nanos.getAsLong()) >= REQUESTS_MIN;
     }
 
-    /** The share of requests that are refused at the moment, 0..1. */
+    /** Returns the fraction of requests currently dropped, from 0 to 1. */
     public synchronized double refusedShare() {
         long now = nanos.getAsLong();
         return whole.sum(REQUESTS, now) < REQUESTS_MIN

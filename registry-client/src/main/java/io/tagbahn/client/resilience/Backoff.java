@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Random pauses before repetitions, with full jitter: each is drawn evenly from zero to a bound that doubles, so that callers
- * that failed together do not come back together.
+ * Exponential backoff with full jitter. Each delay is uniformly distributed between zero and a bound that doubles, so
+ * that callers that failed together do not retry together.
  *
- * @param min the first bound, above zero
- * @param max the bound however often it doubled
- * @see <a href="https://aws.amazon.com/blogs/architecture/exponential-backoff-and-jitter/">Exponential Backoff And Jitter</a>
+ * @param min the first bound; positive
+ * @param max cap on the bound; at least {@code min}
+ * @see <a href="https://aws.amazon.com/blogs/architecture/exponential-backoff-and-jitter/">Exponential Backoff And
+ *     Jitter</a>
  */
 public record Backoff(Duration min, Duration max) {
 
@@ -18,14 +19,14 @@ public record Backoff(Duration min, Duration max) {
 
     public Backoff {
         if (min.isNegative() || min.isZero()) {
-            throw new IllegalArgumentException("min " + min + " is not above zero");
+            throw new IllegalArgumentException("min must be positive, got " + min);
         }
         if (max.compareTo(min) < 0) {
-            throw new IllegalArgumentException("max " + max + " < min " + min);
+            throw new IllegalArgumentException("max must be at least min (" + min + "), got " + max);
         }
     }
 
-    /** The longest that the pause after so many others may be. */
+    /** Returns the upper bound of the next delay, given the number of earlier delays. */
     public Duration bound(int pausesBefore) {
         long minNanos = min.toNanos();
         long maxNanos = max.toNanos();
@@ -33,7 +34,7 @@ public record Backoff(Duration min, Duration max) {
         return Duration.ofNanos(minNanos > maxNanos >> doublings ? maxNanos : minNanos << doublings);
     }
 
-    /** The pause after so many others. */
+    /** Returns a random delay, given the number of earlier delays. */
     public Duration pause(int pausesBefore, RandomGenerator random) {
         return Duration.ofNanos(random.nextLong(bound(pausesBefore).toNanos() + 1));
     }

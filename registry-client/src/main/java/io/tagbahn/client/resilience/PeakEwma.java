@@ -4,14 +4,16 @@ package io.tagbahn.client.resilience;
 import java.time.Duration;
 
 /**
- * A moving average of latencies that follows a rise at once and forgets it slowly: it decays with time, not with the number
- * of answers, so that one slow answer of a host that is called rarely doesn't count for ever. Immutable.
+ * A peak-sensitive exponentially weighted moving average of latency: it jumps to a higher sample immediately and decays
+ * slowly. It decays with time, not per sample, so one slow response does not count forever against a rarely called
+ * host. Immutable.
  *
- * @param averageNanos as of {@code atNanos}
+ * @param averageNanos the average at {@code atNanos}
+ * @param atNanos the time of the last sample
  */
 public record PeakEwma(double averageNanos, long atNanos) {
 
-    /** The average after another answer, that took this long; one that took longer than the average becomes it. */
+    /** Returns the average after another sample. A sample above the average replaces it. */
     public PeakEwma with(long latencyNanos, long nowNanos, Duration decay) {
         if (latencyNanos >= averageNanos) {
             return new PeakEwma(latencyNanos, nowNanos);
@@ -20,7 +22,7 @@ public record PeakEwma(double averageNanos, long atNanos) {
         return new PeakEwma(averageNanos * kept + latencyNanos * (1 - kept), nowNanos);
     }
 
-    /** The average as it is now: without answers it falls towards zero, so that the host is tried again. */
+    /** Returns the current average. Without samples it decays towards zero, so that the host is tried again. */
     public double now(long nowNanos, Duration decay) {
         return averageNanos * kept(nowNanos, decay);
     }

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How many repetitions all calls of one client may make together: within the window, a share of the calls that were made in
- * it, and so many for each of its seconds besides, so that a client that calls rarely can repeat at all.
+ * Limits the retries of all calls of one client. Within a sliding window, it allows a fraction of the calls made, plus
+ * a fixed number per second so that a client with few calls can still retry.
  *
- * <p>Without it, each caller that tries three times triples the load on who is slow already. Safe for use by many threads.
+ * <p>Without a budget, callers that try three times triple the load on a server that is already slow. Thread-safe.
  */
 public final class RetryBudget {
 
@@ -21,19 +21,21 @@ public final class RetryBudget {
     private final SlidingCounts counts; // guarded by this
 
     /**
-     * @param share repetitions for each call, 0..1
-     * @param perSecond repetitions for each second of the window besides, 0 or more
-     * @param window 1 ms or more
+     * Creates a budget.
+     *
+     * @param share retries per call; 0 to 1
+     * @param perSecond additional retries per second of the window; at least 0
+     * @param window the sliding window; at least 1 ms
      */
     public RetryBudget(double share, double perSecond, Duration window, LongSupplier nanos) {
         if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("share " + share + " is not within 0..1");
+            throw new IllegalArgumentException("share must be between 0 and 1, got " + share);
         }
         if (!(perSecond >= 0)) {
-            throw new IllegalArgumentException("perSecond " + perSecond + " < 0");
+            throw new IllegalArgumentException("perSecond must be at least 0, got " + perSecond);
         }
         if (window.toMillis() < 1) {
-            throw new IllegalArgumentException("window " + window + " < 1 ms");
+            throw new IllegalArgumentException("window must be at least 1 ms, got " + window);
         }
         this.share = share;
         this.besides = perSecond * window.toNanos() / 1e9;
@@ -41,25 +43,26 @@ public final class RetryBudget {
         this.counts = new SlidingCounts(2, window, nanos.getAsLong());
     }
 
-    /** A budget of a fifth of the calls and ten a second over ten seconds. */
+    /** Returns a budget of 20% of the calls plus 10 retries per second, over 10 s. */
     public static RetryBudget standard(LongSupplier nanos) {
         return new RetryBudget(0.2, 10, Duration.ofSeconds(10), nanos);
     }
 
-    /** A call was made: its first attempt, which needs no budget. */
+    /** Records a call. Its first attempt needs no budget. */
     public synchronized void called() {
         counts.add(CALLS, nanos.getAsLong());
     }
 
-    /** Takes one repetition out of the budget; false where there is none left, and nothing may be repeated. */
+    /** Takes one retry from the budget. Returns false if the budget is exhausted. */
     public synchronized boolean tryRetry() {
         long now = nanos.getAsLong();
         return take(share * counts.sum(CALLS, now) + besides, now);
     }
 
     /**
-     * Takes one repetition out of the share alone, of which one is always there: for calls that were rejected for
-     * overload, where what many clients may do besides adds up to more load than the calls themselves.
+     * Takes one retry from the proportional part only, which allows at least one retry unless {@code perSecond} is 0.
+     * Use it after overload, when the fixed allowances of many clients could add up to more load than the calls
+     * themselves.
      */
     public synchronized boolean tryRetryWithinShare() {
         long now = nanos.getAsLong();

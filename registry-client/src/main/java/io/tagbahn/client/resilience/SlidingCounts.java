@@ -4,8 +4,8 @@ package io.tagbahn.client.resilience;
 import java.time.Duration;
 
 /**
- * Counts over the last while, of several kinds: a ring of slots of equal length, of which those that are older than the
- * window are dropped whole. Not safe for several threads.
+ * Counters of several kinds over a sliding window, kept in a ring of equal time slots that expire whole. Not
+ * thread-safe.
  */
 public final class SlidingCounts {
 
@@ -17,7 +17,11 @@ public final class SlidingCounts {
     private final long[] sums;
     private long slotNow;
 
-    /** @param window what is counted is between this long and a twentieth of it shorter ago */
+    /**
+     * Creates counters at zero.
+     *
+     * @param window events count for between 95% and 100% of this time
+     */
     public SlidingCounts(int kinds, Duration window, long nowNanos) {
         this.kinds = kinds;
         this.slotNanos = Math.max(1, window.toNanos() / SLOTS);
@@ -47,7 +51,7 @@ public final class SlidingCounts {
 
     private void advance(long nowNanos) {
         long slot = slot(nowNanos);
-        long passed = Math.min(slot - slotNow, SLOTS); // a clock that is read by several threads may seem to step back
+        long passed = Math.min(slot - slotNow, SLOTS); // a clock read by several threads may appear to go back
         for (long i = 1; i <= passed; i++) {
             int place = place(slot - passed + i);
             for (int kind = 0; kind < kinds; kind++) {

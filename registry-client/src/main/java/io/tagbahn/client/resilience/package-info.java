@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The pure cores of the contract under load that calls to the registry and calls to services share: no input or output, no
- * threads, no clock of their own.
+ * Backoff, retry budget, throttling and latency averages, shared by calls to the registry and calls to services. These
+ * classes do no I/O, start no threads and take the time as input.
  *
- * <p>Not part of the library's API: public only because both {@code io.tagbahn.client} and {@code io.tagbahn.client.calls}
- * are built on it. It knows neither of them.
+ * <p>Internal: public only because {@code io.tagbahn.client} and {@code io.tagbahn.client.calls} both use it. It
+ * depends on neither.
  */
 @NullMarked
 package io.tagbahn.client.resilience;

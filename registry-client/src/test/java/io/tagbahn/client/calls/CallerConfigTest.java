@@ -36,9 +36,9 @@ final class CallerConfigTest {
     void valueOutOfItsRangeIsRefusedWithKeyValueAndRange() {
         assertThatThrownBy(() -> CallerConfig.defaults().withTimeout(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("timeout PT0S is not within PT0.001S..PT1H");
+                .hasMessage("timeout must be between PT0.001S and PT1H, got PT0S");
         assertThatThrownBy(() -> RetryConfig.defaults().withAttemptsMax(17))
-                .hasMessage("retry.attemptsMax 17.0 is not within 1.0..16.0");
+                .hasMessage("retry.attemptsMax must be between 1.0 and 16.0, got 17.0");
         assertThatThrownBy(() -> BreakerConfig.defaults().withFailureShare(0))
                 .hasMessageContaining("breaker.failureShare");
         assertThatThrownBy(() -> BulkheadConfig.defaults().withCallsMax(0)).hasMessageContaining("bulkhead.callsMax");

@@ -97,7 +97,7 @@ final class RegistryFeedTest {
         try (Caller nobody = Caller.of(registry, CallTarget.named("nobody"), PATIENT)) {
             assertThatThrownBy(() -> address(nobody))
                     .isInstanceOf(NoHosts.class)
-                    .hasMessageContaining("takes calls");
+                    .hasMessageContaining("is available");
         }
     }
 
