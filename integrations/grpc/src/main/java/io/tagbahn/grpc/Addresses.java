@@ -14,32 +14,35 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The addresses of a channel, made of the instances of its target. */
+/** Converts instances to the address groups of a channel. */
 final class Addresses {
 
     private static final Logger log = LoggerFactory.getLogger(Addresses.class);
 
-    /** What finds the addresses of a host; may block. */
+    /** Resolves a host name. May block. */
     @FunctionalInterface
     interface Lookup {
         InetAddress[] of(String host) throws UnknownHostException;
     }
 
-    /** @param complete false where an instance is left out because its host is not known */
+    /** @param complete false if an instance was skipped because its host name could not be resolved */
     record Found(List<EquivalentAddressGroup> groups, boolean complete) {}
 
     private final String port;
     private final int seed;
     private final Lookup lookup;
 
-    /** @param seed of the order of addresses: another one for each channel, so that not all call the same server first */
+    /**
+     * @param seed determines the address order; differs per channel, so that channels do not all start with the same
+     *     server
+     */
     Addresses(String port, int seed, Lookup lookup) {
         this.port = port;
         this.seed = seed;
         this.lookup = lookup;
     }
 
-    /** Host names are looked up, so this may block. Those that weigh nothing are left out, unless all do. */
+    /** Resolves host names and may block. Skips instances of weight 0, unless all have weight 0. */
     Found of(List<Instance> instances) {
         List<Instance> weighty =
                 instances.stream().filter(each -> each.weight() > 0).toList();
@@ -51,7 +54,7 @@ final class Addresses {
             try {
                 groups.add(new EquivalentAddressGroup(addresses(instance), attributes(instance)));
             } catch (UnknownHostException e) {
-                log.warn("{} is left out: its host {} is not known", instance.id(), instance.host());
+                log.warn("skipping instance {}: cannot resolve host {}", instance.id(), instance.host());
             }
         }
         return new Found(groups, groups.size() == ordered.size());

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC server that is registered while it runs.
+ * Keeps a gRPC server registered while it runs.
  *
- * <p>Closing it ends both without a failed call: it is deregistered; it goes on serving those who have not heard of it; then
- * it stops, which lets calls in flight end.
+ * <p>Closing it shuts down gracefully: it deregisters the server, keeps serving during the drain time for callers that
+ * have not noticed yet, and then stops the server, letting calls in flight finish.
  */
 public final class RegisteredServer implements AutoCloseable {
 
@@ -37,10 +37,10 @@ public final class RegisteredServer implements AutoCloseable {
     }
 
     /**
-     * Registers a server that has been started, from when the registry can be reached.
+     * Registers a started server in the background, retrying until the registry is reachable.
      *
-     * @param instance with the server's port
-     * @param drain how long callers have to turn to others; some seconds
+     * @param instance the instance to register, with the server's port
+     * @param drain time for callers to switch to other instances; typically a few seconds
      */
     public static RegisteredServer of(
             RegistryClient registry, Server server, Instance instance, List<Tag> tags, Duration drain) {
@@ -51,13 +51,13 @@ public final class RegisteredServer implements AutoCloseable {
         return registration;
     }
 
-    /** Returns once the server has stopped; calls that go on for longer than 30 s after that are ended. */
+    /** Deregisters, drains and stops the server. Calls still running 30 s after the drain are cancelled. */
     @Override
     public void close() {
         try {
             registration.deregister();
         } catch (RegistryException e) {
-            log.warn("{} could not be deregistered, its lease will lapse: {}", registration.id(), e.getMessage());
+            log.warn("cannot deregister {}; its lease will expire: {}", registration.id(), e.getMessage());
         }
         try {
             new CountDownLatch(1).await(drain.toNanos(), TimeUnit.NANOSECONDS);

@@ -8,10 +8,10 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 
 /**
- * What calls fail with where the registry does not tell who to call.
+ * Maps resolution failures to gRPC statuses.
  *
- * <p>Everything that may pass is UNAVAILABLE, so that calls that wait for readiness wait. What the registry holds against
- * the question is INTERNAL: gRPC reserves INVALID_ARGUMENT and NOT_FOUND for what servers say.
+ * <p>Transient failures are UNAVAILABLE, so that wait-for-ready calls keep waiting. An invalid query is INTERNAL,
+ * because gRPC reserves INVALID_ARGUMENT and NOT_FOUND for servers.
  */
 final class RegistryStatus {
 
@@ -19,7 +19,7 @@ final class RegistryStatus {
 
     static Status of(RegistryException error, TagbahnTarget target) {
         return code(error)
-                .withDescription("the registry was asked for " + target.hosts() + ": " + error.getMessage())
+                .withDescription("cannot resolve " + target.hosts() + " through the registry: " + error.getMessage())
                 .withCause(error);
     }
 
@@ -34,15 +34,15 @@ final class RegistryStatus {
                 : Status.UNAVAILABLE;
     }
 
-    /** It may pass: a file of the token or of the authorities may be mounted later. */
+    /** Treated as transient, because the token or CA file may be mounted later. */
     static Status noClient(RuntimeException error, TagbahnTarget target) {
         return Status.UNAVAILABLE
                 .withDescription(
-                        "there is no client to ask the registry for " + target.hosts() + ": " + error.getMessage())
+                        "cannot create a registry client to resolve " + target.hosts() + ": " + error.getMessage())
                 .withCause(error);
     }
 
     static Status nobody(TagbahnTarget target) {
-        return Status.UNAVAILABLE.withDescription("there is no live instance of " + target.hosts());
+        return Status.UNAVAILABLE.withDescription("no live instance of " + target.hosts());
     }
 }

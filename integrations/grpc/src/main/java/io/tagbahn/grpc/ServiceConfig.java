@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The service config that instances bring along in their metadata: one for all, the most common one where they differ. */
+/** Reads the gRPC service config from instance metadata. If instances differ, the most common config wins. */
 final class ServiceConfig {
 
-    /** Key of the metadata under which an instance has a service config, as JSON. */
+    /** The metadata key that holds the service config as JSON. */
     static final String KEY = "grpc.service-config";
 
     private ServiceConfig() {}
 
-    /** Absent where no instance has one. */
+    /** Returns the most common config, or empty if no instance has one. */
     static Optional<String> text(List<Instance> instances) {
         Map<String, Integer> votes = new TreeMap<>();
         instances.forEach(instance -> {
@@ -34,7 +34,7 @@ final class ServiceConfig {
         return votes.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
     }
 
-    /** Absent: the channel's default one. */
+    /** Returns the parsed config, or null to use the channel's default. */
     static NameResolver.@Nullable ConfigOrError parsed(
             List<Instance> instances, NameResolver.ServiceConfigParser parser) {
         Optional<String> text = text(instances);
@@ -45,11 +45,11 @@ final class ServiceConfig {
         try {
             JsonElement json = JsonParser.parseString(text);
             if (json.isJsonObject()) {
-                @SuppressWarnings("unchecked") // numbers, texts, lists and maps: the form that gRPC wants
+                @SuppressWarnings("unchecked") // numbers, strings, lists and maps, as gRPC expects
                 Map<String, ?> map = new Gson().fromJson(json, Map.class);
                 return parser.parseServiceConfig(map);
             }
-            return refused("is no object");
+            return refused("must be a JSON object");
         } catch (JsonParseException e) {
             return refused(String.valueOf(e.getMessage()));
         }
@@ -57,6 +57,6 @@ final class ServiceConfig {
 
     private static NameResolver.ConfigOrError refused(String why) {
         return NameResolver.ConfigOrError.fromError(
-                Status.UNAVAILABLE.withDescription("the service config in the metadata " + KEY + ": " + why));
+                Status.UNAVAILABLE.withDescription("invalid service config in metadata key " + KEY + ": " + why));
     }
 }

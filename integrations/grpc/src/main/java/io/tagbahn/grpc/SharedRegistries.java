@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Clients of registries, one for each address, open while channels use them. */
+/** Reference-counted registry clients, one per address, which stay open while a channel uses them. */
 final class SharedRegistries {
 
     private final Function<String, RegistryClient> connect;

@@ -3,20 +3,20 @@ package io.tagbahn.grpc;
 
 import io.grpc.Attributes;
 
-/** What the addresses of a channel say of the instance behind them, for load balancers that want to know. */
+/** Attributes of each resolved address group, which describe the instance for use by load balancers. */
 public final class TagbahnAttributes {
 
-    /** Id of the instance. */
+    /** The instance id. */
     public static final Attributes.Key<String> INSTANCE_ID = Attributes.Key.create("io.tagbahn.grpc.instance-id");
 
-    /** Machine on which it runs; absent where it isn't known, as the two below. */
+    /** The machine that the instance runs on. Like {@link #ZONE} and {@link #REGION}, it is absent if unknown. */
     public static final Attributes.Key<String> NODE = Attributes.Key.create("io.tagbahn.grpc.node");
 
     public static final Attributes.Key<String> ZONE = Attributes.Key.create("io.tagbahn.grpc.zone");
 
     public static final Attributes.Key<String> REGION = Attributes.Key.create("io.tagbahn.grpc.region");
 
-    /** Its share of the traffic, 1..65535. */
+    /** The instance's relative weight, up to 65,535. It is 0 only if all instances have weight 0. */
     public static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("io.tagbahn.grpc.weight");
 
     private TagbahnAttributes() {}

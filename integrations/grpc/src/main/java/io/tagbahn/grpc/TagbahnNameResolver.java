@@ -19,12 +19,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a channel who to call: what the registry says, whenever it changes. While the registry can't be asked, the last
- * addresses stand.
+ * Pushes a target's addresses to a channel whenever the registry reports a change. While the registry is unavailable,
+ * the last addresses stay in effect.
  */
 final class TagbahnNameResolver extends NameResolver {
 
-    /** A client of the registry on loan. */
+    /** A borrowed registry client. Closing it returns the client. */
     interface Loan extends AutoCloseable {
         RegistryClient client();
 
@@ -32,10 +32,10 @@ final class TagbahnNameResolver extends NameResolver {
         void close();
     }
 
-    /** Instances, and where they were found. */
+    /** Instances and their resolved addresses. */
     private record Resolution(List<Instance> instances, Addresses.Found found) {}
 
-    /** Until a host that was not known is looked up again: as long as the JVM remembers the failure. */
+    /** Delay before an unresolved host is looked up again. Matches the JVM's negative DNS cache. */
     private static final long RETRY_SECONDS = 10;
 
     private final TagbahnTarget target;
@@ -46,7 +46,7 @@ final class TagbahnNameResolver extends NameResolver {
     private final ServiceConfigParser parser;
     private final Addresses addresses;
 
-    // Of the synchronization context only.
+    // Confined to the synchronization context.
     private @Nullable Loan loan;
     private @Nullable InstanceWatch watch;
     private @Nullable Listener2 listener;
@@ -83,7 +83,7 @@ final class TagbahnNameResolver extends NameResolver {
         try {
             borrowed = lender.get();
         } catch (RuntimeException e) {
-            // Thrown from here it would end the channel for good. Told of it, the channel refreshes, with back-off.
+            // Throwing would break the channel permanently. A reported error makes it refresh with backoff.
             tell(StatusOr.fromStatus(RegistryStatus.noClient(e, target)), null);
             return;
         }
@@ -106,8 +106,8 @@ final class TagbahnNameResolver extends NameResolver {
     }
 
     /**
-     * Looks host names up again, or tries again for a client where there is none. The registry is not asked: whoever is
-     * watched needs no questions.
+     * Resolves host names again, or retries creating the client if there is none. Does not query the registry, because
+     * the watch already delivers every change.
      */
     @Override
     public void refresh() {
@@ -116,7 +116,7 @@ final class TagbahnNameResolver extends NameResolver {
             return;
         }
         List<Instance> known = listed;
-        // Not beside a look-up: with slow DNS and many failing connections, each would be overtaken by the next.
+        // Skip if a lookup is running: with slow DNS and many failing connections, each would supersede the last.
         if (known != null && answered == asked) {
             resolve(known);
         }
@@ -143,10 +143,10 @@ final class TagbahnNameResolver extends NameResolver {
 
     private void resolved(Resolution resolution, @Nullable ConfigOrError config) {
         if (!resolution.found().complete()) {
-            // A channel that reaches the other instances asks for nothing.
+            // A channel that reaches the other instances never requests a refresh.
             retry = context.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS, timer);
         }
-        // A balancer may answer addresses with a refresh; the same ones again would make that a loop.
+        // A balancer may respond to addresses with a refresh; repeating the same ones would cause a loop.
         if (resolution.equals(taken)) {
             return;
         }
@@ -181,7 +181,7 @@ final class TagbahnNameResolver extends NameResolver {
         }
         Status status = told.onResult2(result.build());
         if (!status.isOk() && groups.hasValue()) {
-            taken = null; // told again when the channel asks for it
+            taken = null; // deliver them again on the next refresh
         }
     }
 

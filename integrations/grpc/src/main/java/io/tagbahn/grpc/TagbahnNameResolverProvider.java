@@ -18,13 +18,20 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What gRPC resolves targets {@code tagbahn:///…} with; see {@link TagbahnTarget}.
+ * The gRPC name resolver provider for {@code tagbahn:///...} targets; see {@link TagbahnTarget}.
  *
- * <p>Found by gRPC where this library is on the class path. Then the registry is the one of the target, or else of the
- * system property {@code tagbahn.registry}, of the environment variable {@code TAGBAHN_REGISTRY}, or at 127.0.0.1:21300, and
- * the token is in the file that {@code tagbahn.token-file} or {@code TAGBAHN_TOKEN_FILE} names. Connections are encrypted
- * where {@code tagbahn.tls-ca} or {@code TAGBAHN_TLS_CA} names a file of authorities, or {@code tagbahn.tls} or
- * {@code TAGBAHN_TLS} is {@code true}. To choose more, register one that has a client of yours:
+ * <p>gRPC loads it automatically if this library is on the class path. It then takes each setting from a system
+ * property, or else from an environment variable:
+ *
+ * <ul>
+ *   <li>Registry address, unless the target names one: {@code tagbahn.registry} or {@code TAGBAHN_REGISTRY}; default
+ *       127.0.0.1:21300.
+ *   <li>Token file: {@code tagbahn.token-file} or {@code TAGBAHN_TOKEN_FILE}.
+ *   <li>TLS with a PEM file of trusted CAs: {@code tagbahn.tls-ca} or {@code TAGBAHN_TLS_CA}.
+ *   <li>TLS with the JVM's trust store: {@code tagbahn.tls} or {@code TAGBAHN_TLS} set to {@code true}.
+ * </ul>
+ *
+ * <p>For other settings, register a provider with your own client:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(TagbahnNameResolverProvider.of(registry));
@@ -32,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TagbahnNameResolverProvider extends NameResolverProvider {
 
-    // Both below the 5 of DNS: gRPC gives targets without a scheme to the provider of the highest priority.
+    // Both are below DNS's 5, because gRPC gives targets without a scheme to the provider with the highest priority.
     private static final int PRIORITY_FOUND = 3;
     private static final int PRIORITY_GIVEN = 4;
 
     private final Optional<RegistryClient> given;
     private final SharedRegistries shared;
 
-    /** For gRPC, which finds it by itself. */
+    /** Used by gRPC's service loader. */
     public TagbahnNameResolverProvider() {
         this(Optional.empty());
     }
@@ -50,9 +57,9 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     }
 
     /**
-     * One that asks through this client; a target that names a registry is refused.
+     * Returns a provider that uses the given client. It rejects targets that name a registry.
      *
-     * @param registry stays open as long as the channels; closing it is left to the caller
+     * @param registry must stay open while the channels are in use; the caller closes it
      */
     public static TagbahnNameResolverProvider of(RegistryClient registry) {
         return new TagbahnNameResolverProvider(Optional.of(registry));
@@ -103,13 +110,13 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
         return TagbahnTarget.SCHEME;
     }
 
-    /** @throws IllegalArgumentException where the target is none, saying what is wrong */
+    /** @throws IllegalArgumentException if the target is invalid */
     @Override
     public @Nullable NameResolver newNameResolver(URI uri, NameResolver.Args args) {
         return TagbahnTarget.SCHEME.equals(uri.getScheme()) ? resolver(TagbahnTarget.parse(uri), args) : null;
     }
 
-    /** As above, where gRPC reads targets with its own class of URIs. */
+    /** Like {@link #newNameResolver(URI, NameResolver.Args)}, for gRPC's own URI class. */
     @Override
     public @Nullable NameResolver newNameResolver(Uri uri, NameResolver.Args args) {
         return newNameResolver(URI.create(uri.toString()), args);
@@ -125,7 +132,8 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
         }
         if (target.registry().isPresent()) {
             throw new IllegalArgumentException(
-                    "the target names the registry " + target.registry().get() + ", and another one is configured");
+                    "the target names the registry " + target.registry().get()
+                            + ", but this provider has its own client; remove the address from the target");
         }
         RegistryClient client = given.get();
         return new TagbahnNameResolver(
@@ -138,7 +146,7 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
 
                     @Override
                     public void close() {
-                        // opened and closed by the caller
+                        // the application owns the client
                     }
                 },
                 args,

@@ -22,24 +22,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a channel's target says.
+ * A parsed {@code tagbahn:} channel target.
  *
  * <pre>
- * tagbahn:///books                                          instances of the service books
- * tagbahn:///?concept=http://example.org/obras%23Livro      instances that offer a concept, or a kind of it
- * tagbahn:///?statement=%3Curn:a%3E%20*%20%3Curn:c%3E       ... that match a statement; terms may be *
- * tagbahn:///?tag=urn:a&amp;tag=urn:b                           ... that carry one of the tags, as they are
- * tagbahn://10.0.0.1:21300/books                            asks the registry at this node
+ * tagbahn:///books                                      instances of the service "books"
+ * tagbahn:///?concept=http://example.org/shop%23Book    instances that offer a concept or a subclass of it
+ * tagbahn:///?statement=%3Curn:a%3E%20*%20%3Curn:c%3E   instances that match a statement; terms may be *
+ * tagbahn:///?tag=urn:a&amp;tag=urn:b                       instances with one of the tags, without inference
+ * tagbahn://10.0.0.1:21300/books                        uses the registry node at this address
  * </pre>
  *
- * <p>Further parameters: {@code mode} (specialise, cover, any) and {@code subjects=true} for meanings; {@code port}, the
- * name of the port to call ({@code grpc} where an instance has one of that name, else its main port); {@code authority}, the
- * name that servers are expected to have in their certificates. In an IRI, {@code #}, {@code %}, {@code &}, {@code +} and
- * blanks have to be percent-encoded; {@link #concept} does so.
+ * <p>Optional parameters:
  *
- * @param registry the node that is named; absent where it is the default one
- * @param port name of the port to call
- * @param authority of calls, and what certificates have to be for
+ * <ul>
+ *   <li>{@code mode} (specialise, cover or any) and {@code subjects=true}, for concepts and statements.
+ *   <li>{@code port}: the named port to call, default {@code grpc}. An instance without that port is called on its main
+ *       port.
+ *   <li>{@code authority}: the name expected in the servers' certificates.
+ * </ul>
+ *
+ * <p>In an IRI, {@code #}, {@code %}, {@code &}, {@code +} and spaces must be percent-encoded; {@link #concept} does
+ * this.
+ *
+ * @param registry the registry node named in the target; empty for the default
+ * @param hosts the instances to call
+ * @param port the name of the port to call
+ * @param authority the authority of calls, which server certificates must match
  */
 public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, String port, String authority) {
 
@@ -50,17 +58,17 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
     private static final Set<String> PARAMETERS =
             Set.of("concept", "statement", "tag", "mode", "subjects", "port", "authority");
 
-    /** The target of a service by its name. */
+    /** Returns the target string for a service name. */
     public static String name(String serviceName) {
         return SCHEME + ":///" + encoded(new ServiceName(serviceName).toString());
     }
 
-    /** The target of what offers a concept, or a kind of it. */
+    /** Returns the target string for instances that offer a concept or a subclass of it. */
     public static String concept(String iri) {
         return SCHEME + ":///?concept=" + encoded(iri);
     }
 
-    /** The target of what matches a statement, whose terms may be {@code *}. */
+    /** Returns the target string for instances that match a statement, whose terms may be {@code *}. */
     public static String statement(String pattern) {
         return SCHEME + ":///?statement=" + encoded(pattern);
     }
@@ -73,7 +81,11 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
                 .replace("*", "%2A");
     }
 
-    /** @throws IllegalArgumentException where it is no target, saying what is wrong */
+    /**
+     * Parses a target.
+     *
+     * @throws IllegalArgumentException if the target is invalid
+     */
     public static TagbahnTarget parse(URI uri) {
         return parse(
                 Optional.ofNullable(uri.getRawAuthority()),
@@ -91,18 +103,19 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
             String authority = one(parameters, "authority").orElseGet(() -> authority(hosts));
             return new TagbahnTarget(registry, hosts, one(parameters, "port").orElse(PORT_DEFAULT), authority);
         } catch (RegistryException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("target " + whole + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid target " + whole + ": " + e.getMessage(), e);
         }
     }
 
     private static CallTarget named(String name, Map<String, List<String>> parameters) {
         for (String kind : KINDS) {
             if (parameters.containsKey(kind)) {
-                throw new IllegalArgumentException("has the name " + name + " and a " + kind + ": give one of them");
+                throw new IllegalArgumentException(
+                        "has both the name " + name + " and a " + kind + "; specify only one");
             }
         }
         if (parameters.containsKey("mode") || parameters.containsKey("subjects")) {
-            throw new IllegalArgumentException("mode and subjects belong to a concept or a statement");
+            throw new IllegalArgumentException("mode and subjects require a concept or a statement");
         }
         return CallTarget.named(name);
     }
@@ -113,8 +126,8 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
         if (given.size() != 1) {
             throw new IllegalArgumentException(
                     given.isEmpty()
-                            ? "names no service: tagbahn:///NAME, or tagbahn:///?concept=IRI"
-                            : "has " + String.join(" and ", given) + ": give one of them");
+                            ? "names no service; use tagbahn:///NAME or tagbahn:///?concept=IRI"
+                            : "has " + String.join(" and ", given) + "; specify only one");
         }
         if (given.get(0).equals("tag")) {
             return new CallTarget.Tagged(parameters.getOrDefault("tag", List.of()));
@@ -135,7 +148,7 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
                 return mode;
             }
         }
-        throw new InvalidArgument("mode", "'" + word + "' is none of specialise, cover, any");
+        throw new InvalidArgument("mode", "must be one of specialise, cover, any, got '" + word + "'");
     }
 
     private static Map<String, List<String>> parameters(String query) {
@@ -147,8 +160,9 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
             int equals = pair.indexOf('=');
             String key = equals < 0 ? pair : pair.substring(0, equals);
             if (equals < 0 || !PARAMETERS.contains(key)) {
-                throw new IllegalArgumentException("parameter '" + pair + "' is not known; there are "
-                        + String.join(", ", PARAMETERS.stream().sorted().toList()));
+                throw new IllegalArgumentException(
+                        "invalid parameter '" + pair + "'; expected KEY=VALUE with one of the keys "
+                                + String.join(", ", PARAMETERS.stream().sorted().toList()));
             }
             parameters.computeIfAbsent(key, any -> new ArrayList<>()).add(decoded(pair.substring(equals + 1)));
         }
@@ -158,7 +172,7 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
     private static Optional<String> one(Map<String, List<String>> parameters, String key) {
         List<String> values = parameters.getOrDefault(key, List.of());
         if (values.size() > 1) {
-            throw new IllegalArgumentException("has " + values.size() + " of " + key + ": give one");
+            throw new IllegalArgumentException("has " + values.size() + " values for " + key + "; specify only one");
         }
         return values.stream().findFirst();
     }
@@ -167,7 +181,7 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /** A name that may stand in an {@code :authority} header. */
+    /** Derives a name that is valid in an {@code :authority} header. */
     private static String authority(CallTarget hosts) {
         String text = hosts.toString();
         int last = Math.max(text.lastIndexOf('#'), text.lastIndexOf('/'));

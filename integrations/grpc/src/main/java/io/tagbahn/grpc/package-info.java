@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tagbahn for gRPC: channels to services by name, and by what they mean. */
+/**
+ * gRPC integration: a name resolver that finds services by name, tag or concept, and a helper that registers a server.
+ */
 @NullMarked
 package io.tagbahn.grpc;
 

@@ -143,7 +143,7 @@ class AccessTest {
     void callsAreUnavailableWhereTheAddressOfTheRegistryIsNone() throws IOException {
         mount(registry.tokenFor("books"));
         System.setProperty("tagbahn.registry", "127.0.0.1:port");
-        fails(books(), Status.Code.UNAVAILABLE, "no client");
+        fails(books(), Status.Code.UNAVAILABLE, "cannot create a registry client");
     }
 
     @Test

@@ -68,12 +68,12 @@ class TagbahnTargetTest {
             value = {
                 "tagbahn:/// | names no service",
                 "tagbahn:///?mode=any | names no service",
-                "tagbahn:///books?concept=urn:a | give one of them",
-                "tagbahn:///books?mode=any | belong to a concept",
-                "tagbahn:///?concept=urn:a&tag=urn:b | give one of them",
-                "tagbahn:///?concept=urn:a&concept=urn:b | 2 of concept",
-                "tagbahn:///?concept=urn:a&mode=exact | none of specialise, cover, any",
-                "tagbahn:///?konzept=urn:a | there are authority, concept",
+                "tagbahn:///books?concept=urn:a | specify only one",
+                "tagbahn:///books?mode=any | require a concept",
+                "tagbahn:///?concept=urn:a&tag=urn:b | specify only one",
+                "tagbahn:///?concept=urn:a&concept=urn:b | 2 values for concept",
+                "tagbahn:///?concept=urn:a&mode=exact | must be one of specialise, cover, any",
+                "tagbahn:///?konzept=urn:a | one of the keys authority, concept",
                 "tagbahn://node/books | PORT",
             })
     void whatIsNoTargetIsRefusedSayingWhy(String text, String why) {

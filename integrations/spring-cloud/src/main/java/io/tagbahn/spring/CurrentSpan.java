@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
-/** The span that Micrometer Tracing has on the calling thread, as the parent of calls to the registry. */
+/** Propagates Micrometer Tracing's current span as the parent of calls to the registry. */
 final class CurrentSpan implements TraceSource, SmartInitializingSingleton {
 
     private static final int TRACE_ID_DIGITS = 32;
@@ -20,7 +20,9 @@ final class CurrentSpan implements TraceSource, SmartInitializingSingleton {
         this.tracers = tracers;
     }
 
-    /** No earlier: a tracer that finds its collector through the registry needs the client to be made. */
+    /**
+     * Resolves the tracer late, because a tracer that finds its collector through the registry needs the client first.
+     */
     @Override
     public void afterSingletonsInstantiated() {
         tracer = tracers.getIfUnique(() -> Tracer.NOOP);
@@ -32,7 +34,7 @@ final class CurrentSpan implements TraceSource, SmartInitializingSingleton {
         if (span == null || span.traceId().isEmpty()) {
             return Optional.empty();
         }
-        // A trace that began with B3 may have an id of 64 bits.
+        // A trace that started with B3 may have a 64-bit id.
         String zeros = "0".repeat(Math.max(0, TRACE_ID_DIGITS - span.traceId().length()));
         String flags = Boolean.TRUE.equals(span.sampled()) ? "01" : "00";
         return Optional.of("00-" + zeros + span.traceId() + "-" + span.spanId() + "-" + flags);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What makes the registration of this application out of its properties. */
+/** Builds this application's registration from its properties. */
 final class RegistrationSource {
 
     private final TagbahnProperties properties;
@@ -23,7 +23,7 @@ final class RegistrationSource {
     private final boolean serverHasTls;
     private final Supplier<String> ownHost;
 
-    /** @param ownHost what others reach this machine at, where the properties don't say */
+    /** @param ownHost supplies this machine's address if no host is configured */
     RegistrationSource(
             TagbahnProperties properties,
             @Nullable String applicationName,
@@ -36,9 +36,9 @@ final class RegistrationSource {
     }
 
     /**
-     * Absent where there is no port.
+     * Returns the registration, or empty if no port is known.
      *
-     * @throws io.tagbahn.model.RegistryException where one of the properties is not allowed, naming it
+     * @throws io.tagbahn.model.RegistryException if a property is invalid
      */
     Optional<TagbahnRegistration> registration(
             Optional<Integer> serverPort, Optional<Integer> managementPort, boolean accepting) {
@@ -75,8 +75,8 @@ final class RegistrationSource {
             name = applicationName;
         }
         if (name == null || name.isBlank()) {
-            throw new IllegalStateException(
-                    "neither tagbahn.registration.service-name nor spring.application.name says what this application is");
+            throw new IllegalStateException("cannot register without a service name; set "
+                    + "tagbahn.registration.service-name or spring.application.name");
         }
         return new ServiceName(name);
     }

@@ -7,7 +7,7 @@ import io.tagbahn.model.Tag;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What there is to ask for. */
+/** Lists the available service ids: semantic aliases and registered service names. */
 final class ServiceIds {
 
     private ServiceIds() {}

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** The client of the registry, as {@link TagbahnProperties} say; a bean of the application's own stands instead. */
+/** Configures a {@link RegistryClient} from {@link TagbahnProperties}, unless the application defines its own. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "tagbahn.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(TagbahnProperties.class)
@@ -35,7 +35,7 @@ public class TagbahnAutoConfiguration {
                 .withTrace(trace.getIfAvailable(() -> TraceSource.NONE)));
     }
 
-    /** Has traces go on in the registry, where Micrometer Tracing is present. */
+    /** Propagates traces to the registry if Micrometer Tracing is present. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Tracer.class)
     static class Traced {

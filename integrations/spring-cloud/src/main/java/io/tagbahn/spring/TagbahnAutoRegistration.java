@@ -19,11 +19,11 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 
 /**
- * Registers this application once its web server listens, and takes it out of traffic before that stops.
+ * Registers this application once its web server is listening, and takes it out of traffic before the server stops.
  *
- * <p>At the end: the instance says that it is draining, so that it isn't handed out any more; the web server goes on serving
- * those who have not heard of it; then it is deregistered; and only then Boot stops the web server. Of the lifecycles of an
- * application it is therefore the last to start and the first to stop.
+ * <p>At shutdown, the instance is marked DRAINING so that lookups no longer return it, keeps serving for the drain
+ * time, and is deregistered. Only then does Spring Boot stop the web server. This lifecycle is therefore the last to
+ * start and the first to stop.
  */
 public final class TagbahnAutoRegistration implements AutoServiceRegistration, SmartLifecycle {
 
@@ -63,7 +63,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         if (running && before == null) {
             register();
         } else if (running && MANAGEMENT.equals(namespace)) {
-            register(); // with one port more
+            register(); // adds the management port
         }
     }
 
@@ -96,14 +96,14 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
                     !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
         }
         if (made.isEmpty()) {
-            log.info("nothing is registered: there is no web server, and no tagbahn.registration.port");
+            log.info("not registering: there is no web server and tagbahn.registration.port is not set");
             return;
         }
         current = made.get();
         registry.register(made.get());
     }
 
-    /** What is registered; absent before and after. */
+    /** Returns the current registration, or empty while the application is not registered. */
     public Optional<TagbahnRegistration> registration() {
         return Optional.ofNullable(current);
     }
@@ -122,7 +122,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         current = null;
     }
 
-    /** While this waits, the web server serves. */
+    /** Waits for the drain time while the web server keeps serving. */
     private void awaitOthers() {
         log.info("draining for {}", drain);
         try {
@@ -137,7 +137,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         return running;
     }
 
-    /** Above the phases in which Boot stops web servers. */
+    /** Returns the highest phase, so that this stops before Spring Boot's web servers. */
     @Override
     public int getPhase() {
         return Integer.MAX_VALUE;

@@ -18,7 +18,7 @@ import org.springframework.cloud.client.discovery.simple.reactive.SimpleReactive
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The discovery clients, blocking and reactive. */
+/** Configures the blocking and reactive discovery clients. */
 @AutoConfiguration(
         after = TagbahnAutoConfiguration.class,
         before = {
@@ -39,7 +39,7 @@ public class TagbahnDiscoveryAutoConfiguration {
         return new WatchedServices(registry, properties.discovery());
     }
 
-    /** For code that may block. */
+    /** The blocking discovery client. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
     static class Blocking {
@@ -52,7 +52,7 @@ public class TagbahnDiscoveryAutoConfiguration {
         }
     }
 
-    /** For code that may not. */
+    /** The reactive discovery client. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnReactiveDiscoveryEnabled
     @ConditionalOnClass(name = "reactor.core.publisher.Flux")

@@ -7,7 +7,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Spring Cloud's view of the registry, for code that may block. */
+/** Spring Cloud's blocking {@link DiscoveryClient}, backed by the registry. */
 public final class TagbahnDiscoveryClient implements DiscoveryClient {
 
     private final RegistryClient registry;
@@ -25,13 +25,17 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
         return "Tagbahn";
     }
 
-    /** @throws RegistryException where the registry can't be asked, and never could; an unknown service has no instances */
+    /**
+     * Returns the instances of a service, or an empty list for an unknown service.
+     *
+     * @throws RegistryException if the registry is unavailable and has never returned a list for this service
+     */
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
         return services.instances(serviceId);
     }
 
-    /** Names of services, and the ids that stand for a meaning; tags are left out. */
+    /** Returns the semantic aliases and the registered service names, without tags. */
     @Override
     public List<String> getServices() {
         return ServiceIds.of(registry.allNames(), services);

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** What the actuator shows of the registry, where it is present. */
+/** Configures the Tagbahn health indicator if Spring Boot Actuator is present. */
 @AutoConfiguration(after = TagbahnRegistrationAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnProperty(name = "tagbahn.enabled", matchIfMissing = true)

@@ -10,11 +10,10 @@ import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
 /**
- * How this application stands with the registry.
+ * Reports the registry connection and this application's registrations to Spring Boot Actuator.
  *
- * <p>A registry that can't be asked makes it {@code UNKNOWN}, not {@code DOWN}: the last answers stand, and an application
- * that is restarted for it would not find the registry either. {@code DOWN} is a registration that has ended for good without
- * the application ending it.
+ * <p>An unreachable registry is {@code UNKNOWN}, not {@code DOWN}: the last results remain usable, and restarting the
+ * application would not help. {@code DOWN} means that a registration was superseded or rejected.
  */
 public final class TagbahnHealthIndicator extends AbstractHealthIndicator {
 
@@ -22,7 +21,7 @@ public final class TagbahnHealthIndicator extends AbstractHealthIndicator {
     private final ObjectProvider<TagbahnServiceRegistry> registrations;
 
     TagbahnHealthIndicator(RegistryClient registry, ObjectProvider<TagbahnServiceRegistry> registrations) {
-        super("the state of the registry is not known");
+        super("Tagbahn health check failed");
         this.registry = registry;
         this.registrations = registrations;
     }

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
-/** Has Spring Cloud LoadBalancer read what is watched, where it is present. */
+/** Configures Spring Cloud LoadBalancer, if present, to use the watched instances. */
 @AutoConfiguration(after = TagbahnDiscoveryAutoConfiguration.class)
 @ConditionalOnClass(ServiceInstanceListSupplier.class)
 @ConditionalOnBean(WatchedServices.class)

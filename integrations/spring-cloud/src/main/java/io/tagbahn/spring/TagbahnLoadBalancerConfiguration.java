@@ -16,11 +16,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What a load balancer of one service chooses among: the watched instances, without a cache in between, which would go on
- * handing out those that have ended for 35 s.
+ * Supplies each service's load balancer with the watched instances. It bypasses Spring's cache, which would keep
+ * returning stopped instances for 35 s.
  *
- * <p>Other values of {@code spring.cloud.loadbalancer.configurations} than {@code default} and {@code zone-preference} have
- * Spring's own suppliers, which ask the discovery client.
+ * <p>Applies if {@code spring.cloud.loadbalancer.configurations} is {@code default} or {@code zone-preference}. Other
+ * values use Spring's own suppliers, which query the discovery client.
  */
 class TagbahnLoadBalancerConfiguration {
 
@@ -43,7 +43,7 @@ class TagbahnLoadBalancerConfiguration {
         return builder.build(context);
     }
 
-    /** The instances as they are at the time of each call. */
+    /** Supplies the current instances on every call. */
     private record Watched(String serviceId, WatchedServices services) implements ServiceInstanceListSupplier {
         @Override
         public String getServiceId() {

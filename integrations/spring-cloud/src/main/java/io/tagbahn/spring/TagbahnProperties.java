@@ -10,17 +10,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What an application may say about its registry, under {@code tagbahn}.
+ * The {@code tagbahn.*} configuration properties.
  *
- * @param enabled whether anything of this is done
- * @param registries addresses of nodes, HOST:PORT; one is enough, the others are learnt of
- * @param caller name under which the registry counts the calls of this application; spring.application.name where absent
- * @param token shown with every call
- * @param tokenFile file that holds the token; it may be replaced
- * @param tls of the connections to the registry
- * @param locality where this application runs
- * @param discovery how others are found
- * @param registration how this application is found
+ * @param enabled Whether to enable the Tagbahn integration.
+ * @param registries Addresses of registry nodes, as HOST:PORT. One is enough; the others are discovered.
+ * @param caller Name of this application in the registry's quotas and metrics. Defaults to spring.application.name.
+ * @param token Access token sent with every call. Cannot be combined with token-file.
+ * @param tokenFile File that contains the access token. It may be replaced at runtime.
+ * @param tls TLS settings for connections to the registry.
+ * @param locality Location of this application.
+ * @param discovery Settings for discovering other services.
+ * @param registration Settings for registering this application.
  */
 @ConfigurationProperties("tagbahn")
 public record TagbahnProperties(
@@ -34,15 +34,15 @@ public record TagbahnProperties(
         @DefaultValue Discovery discovery,
         @DefaultValue Registered registration) {
 
-    /** @throws IllegalArgumentException where both token and tokenFile are given */
+    /** @throws IllegalArgumentException if both token and tokenFile are set */
     public TagbahnProperties {
         if (token != null && tokenFile != null) {
-            throw new IllegalArgumentException("tagbahn.token and tagbahn.token-file: give one of them");
+            throw new IllegalArgumentException("set either tagbahn.token or tagbahn.token-file, not both");
         }
         registries = List.copyOf(registries);
     }
 
-    /** Without the token. */
+    /** Describes the properties without revealing the token. */
     @Override
     public String toString() {
         return "TagbahnProperties[registries=" + registries + ", discovery=" + discovery + ", registration="
@@ -50,12 +50,12 @@ public record TagbahnProperties(
     }
 
     /**
-     * Encryption of the connections to the registry.
+     * TLS settings for connections to the registry.
      *
-     * @param enabled whether they are encrypted where none of the files is given; with any of them they always are
-     * @param authorities PEM file of the authorities that are believed; those of the JVM where absent
-     * @param certificate PEM file of the certificate that is shown to nodes
-     * @param key PEM file of its private key
+     * @param enabled Whether to use TLS. Setting any of the TLS files also enables it.
+     * @param authorities PEM file of trusted CA certificates. Defaults to the JVM's trust store.
+     * @param certificate PEM file of the client certificate for mutual TLS.
+     * @param key PEM file of the client certificate's private key.
      */
     public record Tls(
             @DefaultValue("false") boolean enabled,
@@ -63,18 +63,18 @@ public record TagbahnProperties(
             @Nullable Path certificate,
             @Nullable Path key) {
 
-        /** Who names a file means encryption: the token must not travel in the clear for want of a second property. */
+        /** Any file implies TLS, so that a forgotten property cannot send the token in plaintext. */
         boolean wanted() {
             return enabled || authorities != null || certificate != null || key != null;
         }
     }
 
     /**
-     * Where an application runs.
+     * The location of an application.
      *
-     * @param node machine
-     * @param zone zone of the machine
-     * @param region region of the zone
+     * @param node Name of the machine that this application runs on.
+     * @param zone Zone that this application runs in.
+     * @param region Region that this application runs in.
      */
     public record Place(
             @Nullable String node,
@@ -82,12 +82,14 @@ public record TagbahnProperties(
             @Nullable String region) {}
 
     /**
-     * How others are found.
+     * Settings for discovering other services.
      *
-     * @param order of this discovery client among others
-     * @param timeout how long a first question waits for the registry
-     * @param servicesMax services that are watched at a time, 1..100000; past it, the one that was asked for longest ago goes
-     * @param meanings service ids that stand for a meaning: a concept's IRI, or a statement; all others are names
+     * @param order Order of this discovery client relative to others.
+     * @param timeout How long the first lookup of a service waits for the registry. Must be positive.
+     * @param servicesMax Maximum number of services watched at once, from 1 to 100000. Beyond it, the least recently
+     *     used watch is closed.
+     * @param meanings Semantic aliases. Each maps a service id to a concept IRI or a statement pattern. Other service
+     *     ids are looked up by name.
      */
     public record Discovery(
             @DefaultValue("0") int order,
@@ -99,33 +101,35 @@ public record TagbahnProperties(
 
         public Discovery {
             if (servicesMax < 1 || servicesMax > SERVICES_MAX) {
-                throw new IllegalArgumentException(
-                        "tagbahn.discovery.services-max: " + servicesMax + " is not within 1.." + SERVICES_MAX);
+                throw new IllegalArgumentException("tagbahn.discovery.services-max must be between 1 and "
+                        + SERVICES_MAX + ", got " + servicesMax);
             }
             if (timeout.isNegative() || timeout.isZero()) {
-                throw new IllegalArgumentException("tagbahn.discovery.timeout: " + timeout + " is not above 0");
+                throw new IllegalArgumentException("tagbahn.discovery.timeout must be positive, got " + timeout);
             }
             meanings = Map.copyOf(meanings);
         }
     }
 
     /**
-     * How this application is found.
+     * Settings for registering this application.
      *
-     * @param enabled whether it is registered
-     * @param serviceName its name; spring.application.name where absent
-     * @param instanceId of this process, unique in the registry; NAME/HOST:PORT where absent
-     * @param host that others connect to; server.address, or the first address of this machine, where absent
-     * @param port that others connect to; the web server's where absent
-     * @param namedPorts further ports by name
-     * @param tags IRIs and statements that say what it offers
-     * @param metadata free text by key
-     * @param weight its share of the traffic, 0..65535
-     * @param secure whether it is called by HTTPS; whether the web server has TLS where absent
-     * @param lease how long it stays registered without a sign of life
-     * @param drain how long it goes on serving once it has said that it ends, before the web server stops
-     * @param closeTimeout how long to wait at the end until the registry knows
-     * @param followReadiness whether it is handed out only while it accepts traffic, as Boot's readiness state says
+     * @param enabled Whether to register this application.
+     * @param serviceName Service name to register. Defaults to spring.application.name.
+     * @param instanceId Instance id, unique in the registry. Defaults to NAME/HOST:PORT.
+     * @param host Host that callers connect to. Defaults to server.address, or else the first non-loopback address.
+     * @param port Port that callers connect to. Defaults to the web server's port.
+     * @param namedPorts Additional ports, by name.
+     * @param tags IRIs and statements that describe what this application offers.
+     * @param metadata Free-form key-value metadata.
+     * @param weight Relative share of the traffic, from 0 to 65535.
+     * @param secure Whether callers use HTTPS. Defaults to whether the web server has TLS enabled.
+     * @param lease How long the registration lasts without a heartbeat, from 1s to 24h.
+     * @param drain How long to keep serving at shutdown after the instance is marked DRAINING, before the web server
+     *     stops.
+     * @param closeTimeout How long to wait for the registry to confirm a status change or deregistration, up to 10m.
+     * @param followReadiness Whether the instance is discoverable only while Spring Boot's readiness state is
+     *     ACCEPTING_TRAFFIC.
      */
     public record Registered(
             @DefaultValue("true") boolean enabled,
@@ -145,7 +149,7 @@ public record TagbahnProperties(
 
         public Registered {
             if (drain.isNegative()) {
-                throw new IllegalArgumentException("tagbahn.registration.drain: " + drain + " is below 0");
+                throw new IllegalArgumentException("tagbahn.registration.drain must not be negative, got " + drain);
             }
             namedPorts = Map.copyOf(namedPorts);
             tags = List.copyOf(tags);

@@ -7,7 +7,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Spring Cloud's view of the registry, for code that may not block. */
+/** Spring Cloud's {@link ReactiveDiscoveryClient}, backed by the registry. */
 public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final RegistryClient registry;

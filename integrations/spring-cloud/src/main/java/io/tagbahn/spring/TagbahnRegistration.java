@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
-/** What this application registers: an instance and its tags. */
+/** A Spring Cloud {@link Registration}: an instance and its tags. */
 public record TagbahnRegistration(Instance instance, List<Tag> tags) implements Registration {
 
     public TagbahnRegistration {

@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** The registration of this application. */
+/** Configures the service registry and the registration of this application. */
 @AutoConfiguration(
         after = {TagbahnAutoConfiguration.class, UtilAutoConfiguration.class},
         before = {ServiceRegistryAutoConfiguration.class, AutoServiceRegistrationAutoConfiguration.class})
@@ -32,7 +32,7 @@ public class TagbahnRegistrationAutoConfiguration {
         return new TagbahnServiceRegistry(registry, properties.registration().closeTimeout());
     }
 
-    /** What is registered without the application doing anything. */
+    /** Registers the application automatically. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(
             name = {"spring.cloud.service-registry.auto-registration.enabled", "tagbahn.registration.enabled"},

@@ -8,17 +8,19 @@ import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An instance of the registry as Spring Cloud sees it.
+ * A registered instance as a Spring Cloud {@link ServiceInstance}.
  *
- * <p>Its metadata are the instance's own, and besides, where it has none under these keys: {@code node}, {@code zone},
- * {@code region} and {@code weight}, which Spring Cloud LoadBalancer reads.
+ * <p>The metadata is the instance's own, plus the keys {@code node}, {@code zone}, {@code region} and {@code weight}
+ * for Spring Cloud LoadBalancer, unless the instance sets them itself.
  *
- * @param serviceId what was asked for: another text than the instance's name where that was a meaning
+ * @param serviceId the requested service id, which differs from the instance's service name for a semantic alias
+ * @param instance the registered instance
+ * @param metadata the combined metadata
  */
 public record TagbahnServiceInstance(String serviceId, Instance instance, Map<String, String> metadata)
         implements ServiceInstance {
 
-    /** Key of the metadata under which {@code true} says that the instance is called by HTTPS. */
+    /** The metadata key whose value {@code true} means that the instance is called over HTTPS. */
     public static final String SECURE = "secure";
 
     static final int HTTPS = 443;

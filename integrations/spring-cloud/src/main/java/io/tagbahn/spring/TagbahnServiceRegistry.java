@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Where instances of this process are registered: the client keeps each until it is deregistered or this is closed.
+ * Spring Cloud's {@link ServiceRegistry}, backed by the registry client. Each instance stays registered until it is
+ * deregistered or this object is closed.
  *
- * <p>Statuses are the words {@code UP}, {@code DRAINING} and {@code OUT_OF_SERVICE}, in any case.
+ * <p>The statuses are {@code UP}, {@code DRAINING} and {@code OUT_OF_SERVICE}, in any letter case.
  */
 public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegistration> {
 
@@ -33,39 +34,42 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
     private final Duration closeTimeout;
     private final Map<InstanceId, Registration> kept = new ConcurrentHashMap<>();
 
-    /** @param closeTimeout how long a change of status waits until the registry knows */
+    /** @param closeTimeout how long a status change waits for the registry */
     public TagbahnServiceRegistry(RegistryClient registry, Duration closeTimeout) {
         this.registry = registry;
         this.closeTimeout = closeTimeout;
     }
 
-    /** Logs what becomes of a registration. */
+    /** Logs the lifecycle events of a registration. */
     private static final RegistrationListener LOGGING = new RegistrationListener() {
         @Override
         public void onRegistered(Registration registration, LeaseGrant grant) {
             log.info(
-                    "{} is registered under {} tags",
+                    "registered {} with {} tags",
                     registration.id(),
                     registration.tags().size());
         }
 
         @Override
         public void onLost(Registration registration) {
-            log.warn("the registry has lost {}: it is registered again", registration.id());
+            log.warn("lost the lease of {}; registering again", registration.id());
         }
 
         @Override
         public void onSuperseded(Registration registration) {
-            log.error("another process runs as {}: this one is not handed out any more", registration.id());
+            log.error("{} was superseded by another process; this one is no longer discoverable", registration.id());
         }
 
         @Override
         public void onRefused(Registration registration, RegistryException reason) {
-            log.error("the registry refuses {}: {}", registration.id(), reason.getMessage());
+            log.error("registration of {} was rejected: {}", registration.id(), reason.getMessage());
         }
     };
 
-    /** Returns at once: the registry may come up later. Of an instance that is registered already, the data are replaced. */
+    /**
+     * Registers an instance in the background, or updates it if it is already registered. The registry need not be
+     * running yet.
+     */
     @Override
     public void register(TagbahnRegistration registration) {
         kept.compute(registration.instance().id(), (id, before) -> {
@@ -74,14 +78,14 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
             }
             before.updateAsync(registration.instance(), registration.tags()).whenComplete((grant, error) -> {
                 if (error != null) {
-                    log.warn("new data of {} are not registered yet: {}", id, error.getMessage());
+                    log.warn("the update of {} has not been applied yet: {}", id, error.getMessage());
                 }
             });
             return before;
         });
     }
 
-    /** Waits until the registry knows, no longer than the client's {@code lease.closeTimeout}. */
+    /** Deregisters an instance and waits up to the client's {@code lease.closeTimeout} for the registry. */
     @Override
     public void deregister(TagbahnRegistration registration) {
         Registration ended = kept.remove(registration.instance().id());
@@ -90,7 +94,7 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         }
     }
 
-    /** @throws IllegalArgumentException where the word is no status */
+    /** @throws IllegalArgumentException if the status is unknown */
     @Override
     public void setStatus(TagbahnRegistration registration, String status) {
         InstanceStatus word = status(status);
@@ -102,9 +106,9 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
             one.updateAsync(one.instance().withStatus(word))
                     .toCompletableFuture()
                     .get(closeTimeout.toNanos(), TimeUnit.NANOSECONDS);
-            log.info("{} is {}", one.id(), word);
+            log.info("status of {} is now {}", one.id(), word);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the registry does not know yet that {} is {}: {}", one.id(), word, e.toString());
+            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), word, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -115,11 +119,12 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         try {
             return InstanceStatus.valueOf(name);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("status '" + word + "' is none of UP, DRAINING, OUT_OF_SERVICE", e);
+            throw new IllegalArgumentException(
+                    "status must be one of UP, DRAINING, OUT_OF_SERVICE, got '" + word + "'", e);
         }
     }
 
-    /** What the instance says of itself, as a text; {@code UNKNOWN} where it is not registered. */
+    /** Returns the name of the status that the instance reports, or {@code UNKNOWN} if it is not registered. */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <T> T getStatus(TagbahnRegistration registration) {
@@ -127,7 +132,7 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         return (T) (one == null ? "UNKNOWN" : one.instance().status().name());
     }
 
-    /** What this process has registered. */
+    /** Returns the registrations of this process. */
     List<Registration> kept() {
         return List.copyOf(kept.values());
     }

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The services that this application asks for, each watched from its first question on: later ones are answered from
- * memory, with what the registry said some tens of milliseconds ago.
+ * Watches each service from its first lookup on, and serves later lookups from memory. Results typically lag the
+ * registry by tens of milliseconds. Thread-safe.
  */
 public final class WatchedServices implements AutoCloseable {
 
@@ -31,12 +31,14 @@ public final class WatchedServices implements AutoCloseable {
     private final Map<String, CallTarget> meanings;
     private final Duration timeout;
     private final int servicesMax;
-    /** By service id, the one that was asked for longest ago first; guarded by itself. */
+    /** By service id, in least-recently-used order. Guarded by itself. */
     private final Map<String, Service> services = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean closed;
 
-    /** @throws RegistryException InvalidArgument where one of the meanings is none */
+    /**
+     * @throws RegistryException {@code InvalidArgument} if a pattern in {@code tagbahn.discovery.meanings} is invalid
+     */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
         this.registry = registry;
         this.timeout = config.timeout();
@@ -46,10 +48,10 @@ public final class WatchedServices implements AutoCloseable {
         this.meanings = Map.copyOf(targets);
     }
 
-    /** One service: its instances as Spring sees them are made once for each change. */
+    /** One watched service. Converts its instances to Spring's type once per change. */
     private static final class Service implements AutoCloseable {
         private final String id;
-        /** The first list, or a refusal that came before it: no wait would end that. */
+        /** Completes with the first list, or fails with an earlier authorization error, which waiting would not fix. */
         private final CompletableFuture<List<Instance>> firstWord = new CompletableFuture<>();
 
         private final InstanceWatch watch;
@@ -95,16 +97,16 @@ public final class WatchedServices implements AutoCloseable {
         }
     }
 
-    /** Service ids that stand for a meaning. */
+    /** Returns the service ids that are semantic aliases. */
     List<String> meanings() {
         return List.copyOf(meanings.keySet());
     }
 
     /**
-     * Who offers a service at the moment; empty where nobody does.
+     * Returns the current instances of a service, or an empty list if there are none.
      *
-     * @return may be cancelled, as Reactor does with what it has had; fails with a {@link RegistryException} where the registry
-     *     has not said anything within the time-out, and at once with {@link Unauthorized} where it has only refused
+     * @return a future that is safe to cancel, as Reactor does after use. Before the first list has arrived, it fails
+     *     with a {@link RegistryException} on timeout, or immediately with {@link Unauthorized} if access is denied
      */
     public CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId) {
         Service service;
@@ -124,10 +126,10 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     /**
-     * Who offers a service at the moment; waits for the registry where it has not been asked yet.
+     * Returns the current instances of a service. The first lookup blocks until the registry responds.
      *
-     * @throws RegistryException where the registry has not said anything within the time-out; Unauthorized at once where it
-     *     has only refused
+     * @throws RegistryException if the first list does not arrive within the timeout; {@link Unauthorized},
+     *     immediately, if access is denied before it arrives
      */
     public List<ServiceInstance> instances(String serviceId) {
         CompletableFuture<List<ServiceInstance>> answer = instancesAsync(serviceId);
@@ -150,14 +152,17 @@ public final class WatchedServices implements AutoCloseable {
         if (cause instanceof RegistryException known) {
             return known;
         }
-        String why = cause instanceof TimeoutException ? "within " + timeout.toMillis() + " ms" : String.valueOf(cause);
-        return new NotReady("the registry has not told the instances of " + serviceId + ": " + why, Optional.empty());
+        String why = cause instanceof TimeoutException
+                ? "no response within " + timeout.toMillis() + " ms"
+                : String.valueOf(cause);
+        return new NotReady(
+                "cannot get the instances of " + serviceId + " from the registry: " + why, Optional.empty());
     }
 
     private Service service(String serviceId) {
         synchronized (services) {
             if (closed) {
-                throw new NotReady("the application ends", Optional.empty());
+                throw new NotReady("the application is shutting down", Optional.empty());
             }
             Service known = services.get(serviceId);
             if (known != null) {
@@ -175,7 +180,7 @@ public final class WatchedServices implements AutoCloseable {
         }
     }
 
-    /** How many services are watched. */
+    /** Returns the number of watched services. */
     int size() {
         synchronized (services) {
             return services.size();

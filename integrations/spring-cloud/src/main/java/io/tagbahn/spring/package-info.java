@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tagbahn for Spring Cloud: discovery, load balancing, and registration of what runs. */
+/** Spring Cloud integration: service discovery, load balancing and automatic registration. */
 @NullMarked
 package io.tagbahn.spring;
 

@@ -120,7 +120,7 @@ class AccessTest {
                     .filteredOn(event -> event.getLevel().equals(Level.WARN))
                     .singleElement()
                     .satisfies(event -> assertThat(event.getFormattedMessage())
-                            .contains("refuses", "maps")
+                            .contains("not authorized", "maps")
                             .doesNotContain(token.token()));
             assertThat(client.getInstances("maps")).hasSize(1);
             assertThatThrownBy(() -> client.getInstances("films"))

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A process of its own that runs a class of this class path; what it prints is in a file. */
+/** A child JVM that runs a class from this class path and writes its output to a file. */
 public final class ChildProcess implements AutoCloseable {
 
     private static final String READY = "tagbahn.testing.ready";
@@ -31,16 +31,16 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it, and waits until it says that it is {@link #ready}.
+     * Starts the process and waits until it calls {@link #ready}.
      *
-     * @param folder for its files, of which it has its own by its name
+     * @param folder holds the process's files, which are named after it
      */
     public static ChildProcess start(Path folder, String name, Class<?> main, String... arguments) {
         Path log = folder.resolve(name + ".log");
         Path ready = folder.resolve(name + ".ready");
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", // they are young when they end
+                "-XX:TieredStopAtLevel=1", // the processes are short-lived
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
                 "-D" + READY + '=' + ready,
@@ -62,7 +62,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Said by the process itself. */
+    /** Called by the child process to signal that it is ready. */
     public static void ready() {
         try {
             Files.createFile(Path.of(Objects.requireNonNull(System.getProperty(READY), READY)));
@@ -80,11 +80,11 @@ public final class ChildProcess implements AutoCloseable {
             }
         }
         if (!Files.exists(ready)) {
-            throw new IllegalStateException(name + " has ended:\n" + printed());
+            throw new IllegalStateException(name + " exited before it was ready:\n" + printed());
         }
     }
 
-    /** What it has printed. */
+    /** Returns the process's output so far. */
     public String printed() {
         try {
             return Files.readString(log);
@@ -93,21 +93,21 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Tells it to end (SIGTERM), and waits until it has. */
+    /** Sends SIGTERM and waits for the process to exit. */
     public void stop() {
         process.destroy();
         try {
             if (!process.waitFor(STOPPED_WITHIN.toNanos(), TimeUnit.NANOSECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException(name + " did not end within " + STOPPED_WITHIN + ":\n" + printed());
+                throw new IllegalStateException(name + " did not exit within " + STOPPED_WITHIN + ":\n" + printed());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while " + name + " was ending", e);
+            throw new IllegalStateException("interrupted while waiting for " + name + " to exit", e);
         }
     }
 
-    /** Ends it without a word. May be called again. */
+    /** Kills the process. Idempotent. */
     @Override
     public void close() {
         process.destroyForcibly();

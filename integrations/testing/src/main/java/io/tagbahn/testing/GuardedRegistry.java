@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** A node inside this process that takes encrypted connections only and wants tokens, and its operator. */
+/** An in-process node that requires TLS and tokens, with an operator client. */
 public final class GuardedRegistry implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -48,7 +48,7 @@ public final class GuardedRegistry implements AutoCloseable {
                 .withToken(operatorToken));
     }
 
-    /** One that has let its operator in. */
+    /** Starts the node and waits until it accepts the operator's token. */
     public static GuardedRegistry start(Path folder)
             throws IOException, GeneralSecurityException, InterruptedException {
         KeyStore keys = selfSigned(folder);
@@ -117,17 +117,17 @@ public final class GuardedRegistry implements AutoCloseable {
         return cluster.addresses();
     }
 
-    /** The PEM file that clients have to believe. */
+    /** Returns the PEM file that clients must trust. */
     public Path authority() {
         return authority;
     }
 
-    /** A client that may do everything. */
+    /** Returns a client with full permissions. */
     public RegistryClient operator() {
         return operator;
     }
 
-    /** A new token that may read and register one service, and nothing else. */
+    /** Creates a token that may only read and register one service. */
     public NewToken tokenFor(String service) {
         TokenLimits limits = new TokenLimits(List.of(service), List.of(), List.of(), List.of());
         return operator.tokens()

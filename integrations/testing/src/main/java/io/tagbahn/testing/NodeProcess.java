@@ -10,12 +10,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A node that runs until it is told to end, and then hands over what it holds. */
+/** Runs a node until SIGTERM, then shuts it down gracefully. */
 final class NodeProcess {
 
     private NodeProcess() {}
 
-    /** @param arguments settings, {@code key=value} */
+    /** @param arguments settings as {@code key=value} */
     public static void main(String[] arguments) throws InterruptedException {
         Map<String, String> settings = Stream.of(arguments)
                 .map(each -> each.split("=", 2))

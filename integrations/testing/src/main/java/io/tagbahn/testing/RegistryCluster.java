@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Nodes inside this process, which keep their addresses and their data when they are restarted. */
+/** A cluster of in-process nodes, which keep their addresses and data across restarts. */
 public final class RegistryCluster implements AutoCloseable {
 
     private static final Duration READY_WITHIN = Duration.ofSeconds(30);
@@ -35,12 +35,12 @@ public final class RegistryCluster implements AutoCloseable {
         addresses.forEach(any -> nodes.add(Optional.empty()));
     }
 
-    /** So many nodes, all of them ready. */
+    /** Starts a cluster and waits until all nodes are ready. */
     public static RegistryCluster start(Path folder, int size) {
         return start(folder, size, Map.of());
     }
 
-    /** So many nodes with further settings, all of them ready. */
+    /** Starts a cluster with additional settings and waits until all nodes are ready. */
     public static RegistryCluster start(Path folder, int size, Map<String, String> further) {
         RegistryCluster cluster = new RegistryCluster(folder, freeAddresses(size), further);
         try {
@@ -76,7 +76,7 @@ public final class RegistryCluster implements AutoCloseable {
         }
     }
 
-    /** All nodes' addresses, with commas between. */
+    /** Returns the comma-separated addresses of all nodes. */
     public String addresses() {
         return String.join(",", addresses);
     }
@@ -85,7 +85,7 @@ public final class RegistryCluster implements AutoCloseable {
         return addresses.size();
     }
 
-    /** Starts a node that is stopped, and waits until it and the others are ready. */
+    /** Starts a stopped node and waits until all running nodes are ready. */
     public void start(int place) {
         List<String> seeds = IntStream.range(0, size())
                 .filter(each -> each != place && nodes.get(each).isPresent())
@@ -99,7 +99,7 @@ public final class RegistryCluster implements AutoCloseable {
                         .allMatch(node -> node.isEmpty() || node.get().status().ready()));
     }
 
-    /** Those of a node at a place in a cluster, which has its data below a folder. */
+    /** Returns the settings of the node with the given index, whose data directory is under {@code folder}. */
     static Map<String, String> settings(Path folder, int place, String address, List<String> seeds) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "node.id", "node-" + place,
@@ -121,7 +121,7 @@ public final class RegistryCluster implements AutoCloseable {
         return folder.resolve("node-" + place);
     }
 
-    /** Stops a node as an operator does: it hands over what it holds. */
+    /** Stops a node gracefully, so that it hands over its data. */
     public void stop(int place) {
         nodes.set(place, nodes.get(place).flatMap(node -> {
             node.close();
@@ -129,7 +129,7 @@ public final class RegistryCluster implements AutoCloseable {
         }));
     }
 
-    /** Stops a node without a word to the others. */
+    /** Stops a node abruptly, without notifying the others. */
     public void kill(int place) {
         nodes.set(place, nodes.get(place).flatMap(node -> {
             node.kill();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Nodes that are processes of their own, which keep their addresses and their data when they are restarted. */
+/** A cluster with one process per node. Nodes keep their addresses and data across restarts. */
 public final class RegistryProcesses implements AutoCloseable {
 
     private final Path folder;
@@ -18,7 +18,7 @@ public final class RegistryProcesses implements AutoCloseable {
         this.addresses = List.copyOf(addresses);
     }
 
-    /** So many nodes, all of them ready. */
+    /** Starts a cluster and waits until all nodes are ready. */
     public static RegistryProcesses start(Path folder, int size) {
         RegistryProcesses cluster = new RegistryProcesses(folder, RegistryCluster.freeAddresses(size));
         try {
@@ -43,12 +43,12 @@ public final class RegistryProcesses implements AutoCloseable {
         return ChildProcess.start(folder, "node-process-" + place, NodeProcess.class, settings);
     }
 
-    /** All nodes' addresses, with commas between. */
+    /** Returns the comma-separated addresses of all nodes. */
     public String addresses() {
         return String.join(",", addresses);
     }
 
-    /** Ends a node as an operator does, and starts it again once it has ended; returns when it is ready. */
+    /** Stops a node gracefully, starts it again, and waits until it is ready. */
     public void restart(int place) {
         nodes.get(place).stop();
         nodes.set(place, run(place));

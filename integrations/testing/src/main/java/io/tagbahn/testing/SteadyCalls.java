@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Calls that go on, some hundred a second, while a test changes things; what they came to is counted. */
+/** Makes a few hundred calls per second in the background of a test and counts the outcomes. */
 public final class SteadyCalls implements AutoCloseable {
 
     private static final int FAILURES_KEPT = 100;
@@ -29,7 +29,7 @@ public final class SteadyCalls implements AutoCloseable {
     private long failed;
     private long maxMillis;
 
-    /** @param call answers who answered it */
+    /** @param call returns the name of the server that responded */
     public SteadyCalls(Callable<String> call) {
         this.call = call;
         for (int i = 0; i < THREADS; i++) {
@@ -69,12 +69,12 @@ public final class SteadyCalls implements AutoCloseable {
         return answersByServer.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The first hundred of them. */
+    /** Returns the first 100 failures. */
     public synchronized List<String> failures() {
         return List.copyOf(failures);
     }
 
-    /** In one line. */
+    /** Returns a one-line summary. */
     public synchronized String summary() {
         return answers() + " calls answered, " + failed + " failed, the longest took " + maxMillis + " ms, "
                 + answersByServer.size() + " servers";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the tests of the integrations share. */
+/** Shared test support for the integrations. */
 @NullMarked
 package io.tagbahn.testing;
 

@@ -22,7 +22,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Two servers and a channel to them, by name and by concept, of which one ends meanwhile. */
+/** Starts two servers, calls them by name and by concept, and keeps calling after one has stopped. */
 public final class Example {
 
     private static final Logger log = LoggerFactory.getLogger(Example.class);
@@ -30,7 +30,7 @@ public final class Example {
 
     private Example() {}
 
-    /** @param arguments addresses of the registry's nodes; else those of TAGBAHN_REGISTRY, or 127.0.0.1:21300 */
+    /** @param arguments registry addresses; defaults to TAGBAHN_REGISTRY, or else 127.0.0.1:21300 */
     public static void main(String[] arguments) throws IOException {
         String known = System.getenv("TAGBAHN_REGISTRY");
         String[] registries = arguments.length > 0

@@ -14,7 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** A service of texts: what a compiler of protocol buffers would write, for an example that needs none. */
+/** A gRPC service with string messages, defined without protoc so that the example needs no code generation. */
 final class Greeter {
 
     private static final MethodDescriptor<String, String> GREET = MethodDescriptor.<String, String>newBuilder()

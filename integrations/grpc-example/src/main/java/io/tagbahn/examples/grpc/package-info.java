@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A gRPC server and a caller. */
+/** Example: a gRPC server and client. */
 @NullMarked
 package io.tagbahn.examples.grpc;
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A service on the JDK's own web server, registered while it runs. */
+/** A service on the JDK's HTTP server that is registered while it runs. */
 final class BookShop implements AutoCloseable {
 
     static final String BOOK = "http://example.org/obras#Livro";
@@ -29,7 +29,7 @@ final class BookShop implements AutoCloseable {
         this.drain = drain;
     }
 
-    /** @param drain how long callers have to turn to others when it ends */
+    /** @param drain time for callers to switch to other instances at shutdown */
     static BookShop open(RegistryClient registry, String name, Duration drain) {
         HttpServer server;
         try {
@@ -51,7 +51,7 @@ final class BookShop implements AutoCloseable {
         return new BookShop(server, registry.register("bookshop", address, BOOK), drain);
     }
 
-    /** Deregisters, serves those who have not heard of it, and stops. */
+    /** Deregisters, keeps serving for the drain time, and stops. */
     @Override
     public void close() {
         registration.close();

@@ -10,14 +10,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Two services and one that calls them, by name and by tag, of which one ends meanwhile. */
+/** Starts two services, calls them by name and by tag, and keeps calling after one has stopped. */
 public final class Example {
 
     private static final Logger log = LoggerFactory.getLogger(Example.class);
 
     private Example() {}
 
-    /** @param arguments addresses of the registry's nodes; else those of TAGBAHN_REGISTRY, or 127.0.0.1:21300 */
+    /** @param arguments registry addresses; defaults to TAGBAHN_REGISTRY, or else 127.0.0.1:21300 */
     public static void main(String[] arguments) {
         String known = System.getenv("TAGBAHN_REGISTRY");
         run(
@@ -34,14 +34,14 @@ public final class Example {
                 Reader byName = new Reader(registry, CallTarget.named("bookshop"));
                 Reader byTag = new Reader(registry, CallTarget.tagged(BookShop.BOOK))) {
             try (BookShop one = BookShop.open(registry, "one", drain)) {
-                log.info("{}, {} and {} run", one, two, watch);
+                log.info("running: {}, {} and {}", one, two, watch);
                 for (int i = 0; i < 4; i++) {
                     log.info("by name: {}", byName.read("dracula"));
                     log.info("by tag: {}", byTag.read("carmilla"));
                 }
             }
             for (int i = 0; i < 4; i++) {
-                log.info("by name, after one has ended: {}", byName.read("dracula"));
+                log.info("by name, after one has stopped: {}", byName.read("dracula"));
             }
         }
     }

@@ -12,7 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/** What calls services with the JDK's own HTTP client; which host, and what is done when a call fails, is the library's part. */
+/** Calls a service with the JDK's HTTP client. The {@link Caller} picks the host and handles retries. */
 final class Reader implements AutoCloseable {
 
     private final HttpClient http = HttpClient.newHttpClient();

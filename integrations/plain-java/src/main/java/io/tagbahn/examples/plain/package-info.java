@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service and a caller on nothing but the JDK and the client library. */
+/** Example: a service and a caller that use only the JDK and the client library. */
 @NullMarked
 package io.tagbahn.examples.plain;
 

@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestClient;
 
-/** What calls shops: by their name, and by what they mean; {@code consumer.yml} says what means what. */
+/** Calls the shops by name and by a semantic alias, which {@code consumer.yml} defines. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class Consumer {

@@ -6,14 +6,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
-/** Two shops and one that calls them, of which one ends meanwhile; asks the registry at {@code tagbahn.registries}. */
+/**
+ * Starts two shops and a consumer, which keeps calling after one shop has stopped. Uses the registry at
+ * {@code tagbahn.registries}.
+ */
 public final class Example {
 
     private static final Logger log = LoggerFactory.getLogger(Example.class);
 
     private Example() {}
 
-    /** @param arguments properties, as {@code --tagbahn.registries=10.0.0.1:21300} */
+    /** @param arguments properties, such as {@code --tagbahn.registries=10.0.0.1:21300} */
     public static void main(String[] arguments) {
         try (ConfigurableApplicationContext second = Provider.start(arguments);
                 ConfigurableApplicationContext consumer = Consumer.start(arguments)) {
@@ -22,7 +25,7 @@ public final class Example {
                 log.info("running: {}, {}", first.isRunning(), second.isRunning());
                 ask(client, "http://bookshop/books/dracula");
                 ask(client, "http://bookshop/books/carmilla");
-                ask(client, "http://horror/books/dracula"); // by what it means
+                ask(client, "http://horror/books/dracula"); // a semantic alias
             }
             ask(client, "http://bookshop/books/dracula");
             ask(client, "http://bookshop/books/carmilla");

@@ -11,7 +11,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A shop that is registered because the library is on its class path; {@code provider.yml} says as what. */
+/**
+ * A shop that registers automatically because the library is on its class path. {@code provider.yml} sets its name and
+ * tags.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @RestController
@@ -37,7 +40,7 @@ public class Provider {
                 .run(arguments);
     }
 
-    /** Runs until it is told to end (SIGTERM), which it does without a failed call. */
+    /** Runs until SIGTERM, then shuts down gracefully. */
     public static void main(String[] arguments) {
         start(arguments);
     }

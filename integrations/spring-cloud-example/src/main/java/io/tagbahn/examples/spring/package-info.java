@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A provider and a consumer on Spring Boot. */
+/** Example: a Spring Boot provider and consumer. */
 @NullMarked
 package io.tagbahn.examples.spring;
 
