@@ -3,10 +3,10 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
 
-/** The parts into which all nodes divide instances alike, to compare what they hold. */
+/** Hash buckets of instances. All nodes use the same buckets, so anti-entropy can compare them one by one. */
 public final class Buckets {
 
-    /** A power of two. */
+    /** Number of buckets; must be a power of two. */
     public static final int COUNT = 1024;
 
     private static final int GOLDEN = 0x9E3779B9;
@@ -14,7 +14,10 @@ public final class Buckets {
 
     private Buckets() {}
 
-    /** The bucket of an instance, 0..{@link #COUNT}-1; by the hash that the language lays down for texts. */
+    /**
+     * Returns the bucket of an instance, from 0 to {@link #COUNT} - 1. Based on {@link String#hashCode}, which is the
+     * same on every JVM.
+     */
     public static int of(InstanceId id) {
         return (id.value().hashCode() * GOLDEN) >>> SHIFT;
     }

@@ -4,5 +4,5 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.protocol.HealthVerdict;
 
-/** An instance that is to be checked, whose record is held, and what its checks have come to. */
+/** An instance with a health check whose record is stored on this node, and its current health verdict. */
 public record CheckedInstance(Instance instance, HealthVerdict verdict) {}

@@ -6,13 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The instances with a check whose records are held here, as the checks need them. */
+/** Tracks the instances that have a health check and whose home is this node. */
 final class CheckedInstances {
 
     private final Map<InstanceId, CheckedInstance> instances = new LinkedHashMap<>();
     private long version;
 
-    /** To be called where something of an instance may have changed that matters to its checks. */
+    /** Updates the set; call after any change that may affect the instance's health check. */
     void note(StoredInstance stored) {
         if (stored.isHome() && stored.instance().check().isPresent()) {
             CheckedInstance now = new CheckedInstance(stored.instance(), stored.verdict());
@@ -24,7 +24,7 @@ final class CheckedInstances {
         }
     }
 
-    /** Grows with every change. */
+    /** Increases with every change. */
     long version() {
         return version;
     }

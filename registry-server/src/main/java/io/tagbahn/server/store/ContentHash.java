@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Hashes of instances and of sets of entries that are the same on every node, whatever its Java. */
+/** Content hashes of instances and entry sets. They are part of the protocol and identical on every node and JVM. */
 public final class ContentHash {
 
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private ContentHash() {}
 
-    /** The hash of all fields of an instance. */
+    /** Hashes all fields of an instance. */
     public static long of(Instance instance) {
         long hash = unchecked(instance);
-        // Without a check the hash is that of nodes which know of none.
+        // An instance without a check must hash as it does in builds that have no health checks.
         return instance.check().isPresent()
                 ? mixed(hash, of(instance.check().get().text()))
                 : hash;
     }
 
-    /** Of all fields but the check. */
+    /** Hashes all fields except the health check. */
     private static long unchecked(Instance instance) {
         long hash = of(instance.id().value());
         hash = mixed(hash, of(instance.serviceName().value()));
@@ -43,7 +43,7 @@ public final class ContentHash {
         return mixed(mixed(hash, ports), metadata);
     }
 
-    /** The hash of a registration that replaces whatever there was: of the instance and all entries. */
+    /** Hashes a full registration ({@code REPLACE}): the instance and all its entries. */
     public static long of(Instance instance, List<String> entries) {
         long sum = 0;
         for (String entry : entries) {
@@ -53,11 +53,11 @@ public final class ContentHash {
     }
 
     /**
-     * Which of two registrations of one instance stands where they have the same generation: above 0 for the first, 0
-     * where both do. Of two that differ in their check alone, the one with a check stands: the other may come from a node that
-     * knows of none.
+     * Breaks the tie between two registrations of one instance that have the same generation. If they differ only in
+     * their health check, the one with a check wins, because the other may come from a build without health checks.
      *
-     * @param origin of the first, the hash of the replacement that it goes back to
+     * @param origin hash of the full registration that the first one derives from
+     * @return a positive number if the first wins, a negative one if the second wins, 0 if they are equivalent
      */
     public static int compare(Instance instance, long origin, Instance other, long otherOrigin) {
         if (!instance.equals(other)) {
@@ -84,7 +84,7 @@ public final class ContentHash {
         return place.isPresent() ? of(place.get()) : 1;
     }
 
-    /** The hash of a text; the sum over a set of entries is the hash of the set. */
+    /** Hashes a string. The hash of a set of entries is the sum of their hashes. */
     public static long of(String text) {
         long hash = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -94,7 +94,7 @@ public final class ContentHash {
         return hash;
     }
 
-    /** One hash made of two, in this order. */
+    /** Combines two hashes; the order matters. */
     public static long mixed(long hash, long next) {
         long mixed = (Long.rotateLeft(hash, 25) ^ next) * MULTIPLIER;
         return mixed ^ mixed >>> 32;

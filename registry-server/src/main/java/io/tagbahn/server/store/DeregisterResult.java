@@ -4,10 +4,11 @@ package io.tagbahn.server.store;
 import java.util.List;
 
 /**
- * What a deregistration came to.
+ * The result of a deregistration.
  *
- * @param known whether the instance was registered here
- * @param generation up to which it is gone; 0 where nothing is known of it and the call named none
- * @param removed the entries that it had, as far as they are known here; sorted
+ * @param known whether the instance was registered on this node
+ * @param generation the highest generation that is deregistered; 0 if the instance is unknown and the request named no
+ *     generation
+ * @param removed the instance's entries, as far as this node knows them; sorted
  */
 public record DeregisterResult(boolean known, long generation, List<String> removed) {}

@@ -3,27 +3,30 @@ package io.tagbahn.server.store;
 
 import java.util.List;
 
-/** Is told of entries that come and go, in their order, on the thread that writes; has to return at once, and may keep the lists. */
+/**
+ * Receives changes to the store's entries, in order, on the writer thread. Implementations must not block and may
+ * retain the lists.
+ */
 public interface EntryListener {
 
     EntryListener NONE = new EntryListener() {
         @Override
         public void added(List<String> entries) {
-            // Nobody listens.
+            // No-op.
         }
 
         @Override
         public void removed(List<String> entries) {
-            // Nobody listens.
+            // No-op.
         }
 
         @Override
         public void touched(List<String> entries) {
-            // Nobody listens.
+            // No-op.
         }
     };
 
-    /** Tells two. */
+    /** Returns a listener that notifies both listeners. */
     static EntryListener both(EntryListener one, EntryListener other) {
         return new EntryListener() {
             @Override
@@ -46,12 +49,12 @@ public interface EntryListener {
         };
     }
 
-    /** Entries under which there was nothing before. */
+    /** Called with entries that got their first instance. */
     void added(List<String> entries);
 
-    /** Entries under which there is nothing any more. */
+    /** Called with entries that lost their last instance. */
     void removed(List<String> entries);
 
-    /** Entries under which something changed: who is found there, or what is said of these. */
+    /** Called with entries whose instances were added, removed or changed. */
     void touched(List<String> entries);
 }

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Sets of entries as sorted lists: union, difference. */
+/** Set operations on sorted lists of entries. */
 final class EntrySets {
 
     private EntrySets() {}
 
-    /** The entries in the order of {@link Utf8#ORDER}, each once. */
+    /** Sorts the entries by {@link Utf8#ORDER} and removes duplicates. */
     static List<String> sorted(Collection<String> entries) {
         List<String> sorted = new ArrayList<>(entries);
         sorted.sort(Utf8.ORDER);
@@ -23,7 +23,10 @@ final class EntrySets {
         return distinct;
     }
 
-    /** Entries of {@code left} or {@code right}; of two equal texts the left one. The same list where the other is empty. */
+    /**
+     * Returns the union, preferring the strings of {@code left}. If one list is empty, returns the other without
+     * copying.
+     */
     static List<String> union(List<String> left, List<String> right) {
         if (left.isEmpty() || right.isEmpty()) {
             return left.isEmpty() ? right : left;
@@ -45,23 +48,26 @@ final class EntrySets {
         return out;
     }
 
-    /** The entries, some of them as the very texts of {@code shared}, which are some of them, in the same order. */
+    /** Copies {@code entries}, reusing the string objects of {@code shared}, which must be a subsequence of them. */
     static String[] sharing(List<String> entries, String[] shared) {
         String[] out = entries.toArray(String[]::new);
         int next = 0;
         for (int i = 0; i < out.length && next < shared.length; i++) {
-            // That one is among the other spares comparing their order, which for IRIs begins with much that is equal.
+            // For a subsequence, equals() suffices. Comparing order would be slow, since IRIs share long prefixes.
             if (out[i].equals(shared[next])) {
                 out[i] = shared[next++];
             }
         }
         if (next < shared.length) {
-            throw new IllegalArgumentException("entry " + shared[next] + " is not one of those that share it");
+            throw new IllegalArgumentException("shared entry " + shared[next] + " is not among the entries");
         }
         return out;
     }
 
-    /** Entries of {@code left} that are not in {@code right}; {@code left} itself where there is nothing to take out. */
+    /**
+     * Returns the entries of {@code left} that are not in {@code right}, or {@code left} itself if {@code right} is
+     * empty.
+     */
     static List<String> minus(List<String> left, List<String> right) {
         if (right.isEmpty()) {
             return left;

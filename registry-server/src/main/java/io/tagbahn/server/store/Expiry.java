@@ -4,11 +4,11 @@ package io.tagbahn.server.store;
 import java.util.List;
 
 /**
- * What a tick came to.
+ * The result of one lease expiry pass.
  *
- * @param ended instances whose leases had ended, now gone
- * @param ending those whose leases end shortly unless they are {@linkplain RegistrationStore#prolong prolonged}
- * @param more whether leases that have ended are left for the next tick
+ * @param ended instances whose leases expired; they have been removed
+ * @param ending instances whose leases expire shortly unless they are {@linkplain RegistrationStore#prolong prolonged}
+ * @param more whether expired leases remain for the next pass
  */
 public record Expiry(List<InstanceSnapshot> ended, List<InstanceSnapshot> ending, boolean more) {
 
@@ -17,7 +17,7 @@ public record Expiry(List<InstanceSnapshot> ended, List<InstanceSnapshot> ending
         ending = List.copyOf(ending);
     }
 
-    /** How many leases have ended. */
+    /** Returns the number of expired leases. */
     public int expired() {
         return ended.size();
     }

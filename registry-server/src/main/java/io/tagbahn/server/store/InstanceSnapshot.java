@@ -8,14 +8,14 @@ import io.tagbahn.server.protocol.StatusOverride;
 import java.util.List;
 
 /**
- * What a store holds of an instance, at one moment.
+ * A snapshot of everything that a store knows about one instance.
  *
- * @param home whether it holds the record: all entries and the lease
- * @param entries all of them where it does, else empty; sorted
- * @param posted those under which the instance is found here; sorted
- * @param leaseMillis 0 where the record isn't held
- * @param leftMillis what is left of the lease; 0 where it is past its end, or not held
- * @param origin a hash of the replacement that what is held goes back to
+ * @param home whether the store has the full record: all entries and the lease
+ * @param entries all entries, sorted; empty unless {@code home}
+ * @param posted the entries under which this node lists the instance; sorted
+ * @param leaseMillis the lease duration; 0 unless {@code home}
+ * @param leftMillis the remaining lease time; 0 if the lease has expired or the store is not a home
+ * @param origin hash of the full registration that this state derives from
  */
 public record InstanceSnapshot(
         Instance instance,

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Instances by id, in buckets that are the same on all nodes, so that nodes can compare bucket by bucket. */
+/** Instances by id, partitioned into {@link Buckets} so that nodes can compare them bucket by bucket. */
 final class InstanceTable {
 
     private static final Comparator<StoredInstance> BY_ID = Comparator.comparing(StoredInstance::id);
@@ -29,7 +29,7 @@ final class InstanceTable {
         return buckets.get(Buckets.of(id)).get(id);
     }
 
-    /** Takes in an instance that isn't here yet. */
+    /** Adds an instance, which must not be present. */
     void add(StoredInstance instance) {
         buckets.get(Buckets.of(instance.id())).put(instance.id(), instance);
         size++;
@@ -53,7 +53,7 @@ final class InstanceTable {
         buckets.get(bucket).values().forEach(visitor);
     }
 
-    /** A copy of a bucket, in the order of ids. */
+    /** Returns a copy of a bucket, sorted by id. */
     List<StoredInstance> sorted(int bucket) {
         List<StoredInstance> sorted = new ArrayList<>(buckets.get(bucket).values());
         sorted.sort(BY_ID);

@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An instance as it is handed out: the same object until the instance changes. */
+/**
+ * An instance as lookups return it, with a cache for its encoded form. The object is reused until the instance changes.
+ */
 public final class InstanceView {
 
-    /** Field headers, lengths, the address and all numbers of an instance without any text, in any protocol of Thrift. */
+    /** Upper bound on the field headers, lengths, address and numbers of an instance, in any Thrift protocol. */
     private static final int FIXED_BYTES = 160;
 
     private static final int ENTRY_BYTES = 12;
@@ -30,14 +32,14 @@ public final class InstanceView {
         return instance;
     }
 
-    /** A bound on the bytes that the peer takes in an answer. */
+    /** Returns an upper bound on the instance's size in a response, in bytes. */
     public int encodedBytesMax() {
         return encodedBytesMax;
     }
 
     /**
-     * The form that an edge gives to the instance, made when it is first asked for and kept. It must never be changed:
-     * all threads share it. One form is kept; edges that take turns make theirs again.
+     * Returns the instance's encoded form, computing and caching it on first use. All threads share the result, so it
+     * must not be modified. Only one form is cached; a request for another type replaces it.
      */
     public <T> T form(Class<T> type, Function<? super Instance, ? extends T> make) {
         Object kept = form;
@@ -49,7 +51,7 @@ public final class InstanceView {
         return made;
     }
 
-    /** A bound on the bytes that an instance takes in a message. */
+    /** Returns an upper bound on an instance's size in a message, in bytes. */
     public static int encodedBytesMax(Instance instance) {
         int bytes = FIXED_BYTES
                 + Utf8.length(instance.id().value())
@@ -63,7 +65,7 @@ public final class InstanceView {
         for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
             bytes += ENTRY_BYTES + Utf8.length(entry.getKey()) + Utf8.length(entry.getValue());
         }
-        // A check's numbers and the heads of its fields, beside its texts, which the one spelling holds.
+        // CHECK_BYTES covers the numbers and field headers of a check; its text form contains all its strings.
         return bytes
                 + instance.check()
                         .map(check -> CHECK_BYTES + Utf8.length(check.text()))

@@ -6,10 +6,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases by the time when they are to be looked at: a binary heap whose members know their place.
+ * An indexed binary min-heap of leases, ordered by the time at which each must next be examined.
  *
- * <p>A renewal costs an assignment: the heap finds out when it next looks at the lease, which is once in a lease's
- * length at most. Times are those of a nano ticker and may wrap round; no lease is longer than {@code 2^62} ns.
+ * <p>Renewal is lazy: it only assigns the new expiry time, and the heap reorders the lease when it reaches the top, at
+ * most once per lease duration. Times come from a nanosecond ticker and may wrap around; a lease must not exceed
+ * {@code 2^62} ns.
  */
 final class LeaseHeap {
 
@@ -22,7 +23,7 @@ final class LeaseHeap {
         return size;
     }
 
-    /** Takes in an instance that isn't here yet. */
+    /** Adds an instance, which must not be present. */
     void add(StoredInstance instance, long expiresNanos) {
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size + (size >> 1));
@@ -33,7 +34,7 @@ final class LeaseHeap {
         siftUp(size - 1, instance);
     }
 
-    /** Moves the end of a lease, to later or earlier. */
+    /** Moves the expiry time of a lease, in either direction. */
     void renew(StoredInstance instance, long expiresNanos) {
         instance.expiresNanos(expiresNanos);
         if (expiresNanos - instance.dueNanos() < 0) {
@@ -42,7 +43,7 @@ final class LeaseHeap {
         }
     }
 
-    /** Lets go of an instance that is here. */
+    /** Removes an instance, which must be present. */
     void remove(StoredInstance instance) {
         int at = instance.leasePosition();
         size--;
@@ -57,7 +58,7 @@ final class LeaseHeap {
         }
     }
 
-    /** Takes out an instance whose lease ended at {@code nowNanos} or before; those that ended first come first. */
+    /** Removes and returns the instance whose lease expired first, if it expired at or before {@code nowNanos}. */
     Optional<StoredInstance> poll(long nowNanos) {
         while (size > 0) {
             StoredInstance first = at(0);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The leases of a node, and those among them that are held past their end because too many ended at once. */
+/** The leases of a node, including expired ones that {@link SelfPreservation} retains. */
 final class LeaseTable {
 
     private final LeaseHeap leases = new LeaseHeap();
@@ -20,7 +20,7 @@ final class LeaseTable {
         this.guard = new SelfPreservation(terms);
     }
 
-    /** Whether leases are held past their end; for any thread. */
+    /** Returns whether self-preservation has paused expiry. Thread-safe. */
     boolean isHolding() {
         return holding;
     }
@@ -49,8 +49,7 @@ final class LeaseTable {
     }
 
     /**
-     * Instances whose leases are to be ended now; they keep their leases here until they are
-     * {@linkplain #remove removed}.
+     * Returns the instances to expire now. Their leases stay in the table until they are {@linkplain #remove removed}.
      */
     List<StoredInstance> due(int most, long nowNanos) {
         int ended = 0;
@@ -61,7 +60,7 @@ final class LeaseTable {
             }
             held.add(next.get());
             if (!next.get().isEnding()) {
-                ended++; // the others were counted when their end was told
+                ended++; // leases in their grace period were counted when it began
             }
         }
         boolean hold = guard.holds(ended, leases.size() + held.size(), nowNanos);

@@ -5,18 +5,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long leases are, and what comes after them.
+ * Lease durations and retention times.
  *
- * @param leaseDefault where a registration asks for none
- * @param leaseMin what a shorter one is raised to
- * @param leaseMax what a longer one is lowered to; at most 24 days
- * @param tombstone how long the generation of an instance that is gone is remembered
- * @param operatorStatus how long an operator's word is kept once its instance was last seen
+ * @param leaseDefault the lease of a registration that requests none
+ * @param leaseMin shorter leases are raised to this
+ * @param leaseMax longer leases are lowered to this; at most 24 days
+ * @param tombstone how long the generation of a removed instance is remembered
+ * @param operatorStatus how long a status override is retained after its instance was last seen
  */
 public record LeaseTerms(
         Duration leaseDefault, Duration leaseMin, Duration leaseMax, Duration tombstone, Duration operatorStatus) {
 
-    /** A lease is kept as an {@code int} of milliseconds. */
+    /** The longest possible lease; leases are stored as an {@code int} of milliseconds. */
     public static final Duration LEASE_LIMIT = Duration.ofDays(24);
 
     public LeaseTerms {
@@ -25,8 +25,9 @@ public record LeaseTerms(
                 || leaseMin.compareTo(leaseMax) > 0
                 || leaseDefault.compareTo(leaseMin) < 0
                 || leaseDefault.compareTo(leaseMax) > 0) {
-            throw new IllegalArgumentException("not 1 ms <= leaseMin " + leaseMin + " <= leaseDefault " + leaseDefault
-                    + " <= leaseMax " + leaseMax + " <= " + LEASE_LIMIT);
+            throw new IllegalArgumentException("leases must satisfy 1 ms <= leaseMin <= leaseDefault <= leaseMax <= "
+                    + LEASE_LIMIT + ", got leaseMin " + leaseMin + ", leaseDefault " + leaseDefault + ", leaseMax "
+                    + leaseMax);
         }
     }
 

@@ -2,9 +2,9 @@
 package io.tagbahn.server.store;
 
 /**
- * The time of a write, as the caller's clocks have it.
+ * The time of a write, read from the caller's clocks.
  *
- * @param nanos of a ticker that never goes back: leases end by it
- * @param epochMillis of the wall clock: generations are measured by it
+ * @param nanos monotonic ticker time, used for leases
+ * @param epochMillis wall-clock time, used for generations
  */
 public record Now(long nanos, long epochMillis) {}

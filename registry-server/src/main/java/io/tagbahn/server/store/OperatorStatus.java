@@ -7,11 +7,11 @@ import io.tagbahn.server.protocol.StatusOverride;
 import java.util.OptionalLong;
 
 /**
- * An operator's word on an instance, as it is kept.
+ * A status override as it is stored and persisted.
  *
- * @param status stricter than {@link InstanceStatus#UP}, which takes the word back
- * @param reason free text, empty where none was given
- * @param version orders the words on one instance, 1 or more
+ * @param status any status but {@link InstanceStatus#UP}, which clears an override
+ * @param reason free text; empty if none was given
+ * @param version orders the overrides of one instance; at least 1
  * @param goneSinceEpochMillis when the instance was last seen; absent while it is registered
  */
 public record OperatorStatus(
@@ -19,10 +19,10 @@ public record OperatorStatus(
 
     public OperatorStatus {
         if (status == InstanceStatus.UP) {
-            throw new IllegalArgumentException("an operator's UP is no word to keep: " + id);
+            throw new IllegalArgumentException("a status override cannot be UP: " + id);
         }
         if (version < 1) {
-            throw new IllegalArgumentException("version " + version + " < 1");
+            throw new IllegalArgumentException("version must be at least 1, got " + version);
         }
     }
 

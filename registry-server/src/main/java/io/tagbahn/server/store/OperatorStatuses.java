@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** What operators said of instances; it outlives registrations, and the node where the shell keeps a copy on disk. */
+/** The status overrides of a store. They outlive registrations and, if the node persists them, restarts. */
 final class OperatorStatuses {
 
     private final Map<InstanceId, OperatorStatus> words = new HashMap<>();
-    /** Versions at which words were taken back, so that an older word that comes late stays out; oldest first. */
+    /** Tombstones of cleared overrides, oldest first. They keep a delayed older override from being applied. */
     private final Map<InstanceId, TakenBack> takenBack = new LinkedHashMap<>();
 
     private final int countMax;
@@ -33,12 +33,12 @@ final class OperatorStatuses {
         this.takenBackMillis = takenBackMillis;
     }
 
-    /** Grows with every change. */
+    /** Increases with every change. */
     long version() {
         return version;
     }
 
-    /** Grows whenever words are forgotten, be they such that took another back. */
+    /** Increases whenever overrides or their tombstones are discarded. */
     long lapses() {
         return lapses;
     }
@@ -48,8 +48,8 @@ final class OperatorStatuses {
     }
 
     /**
-     * Takes in what was kept on disk, all of it: no word is dropped because the limit is lower now. Who was there when
-     * it was written counts as gone since now.
+     * Loads persisted overrides, all of them even if the limit has been lowered since. Instances that were registered
+     * when the overrides were saved count as last seen now.
      */
     void restore(List<OperatorStatus> kept, long epochMillis) {
         for (OperatorStatus word : kept) {
@@ -67,7 +67,7 @@ final class OperatorStatuses {
         return word == null ? InstanceStatus.UP : word.status();
     }
 
-    /** The newest word, also where it took one back. */
+    /** Returns the newest override, with status UP if it was cleared. */
     StatusOverride word(InstanceId id) {
         OperatorStatus word = words.get(id);
         if (word != null) {
@@ -78,10 +78,10 @@ final class OperatorStatuses {
     }
 
     /**
-     * Keeps a newer word; an older one changes nothing.
+     * Stores an override unless an equal or newer version is known.
      *
-     * @return whether it was newer
-     * @throws InvalidArgument where no more words can be kept
+     * @return whether it was stored
+     * @throws InvalidArgument if the limit on overrides is reached
      */
     boolean set(InstanceId id, StatusOverride word, OptionalLong goneSinceEpochMillis, long epochMillis) {
         if (word.version() <= word(id).version()) {
@@ -102,7 +102,7 @@ final class OperatorStatuses {
         if (words.size() >= countMax && !words.containsKey(id)) {
             throw new InvalidArgument(
                     "instanceId",
-                    "statuses of " + countMax + " instances are kept already, which is the most: set some back to UP");
+                    "the limit of " + countMax + " status overrides is reached; set some instances back to UP");
         }
         takenBack.remove(id);
         words.put(id, new OperatorStatus(id, word.status(), word.reason(), word.version(), goneSinceEpochMillis));
@@ -126,7 +126,7 @@ final class OperatorStatuses {
         }
     }
 
-    /** Forgets words on instances that have not been seen for long enough. */
+    /** Discards expired tombstones, and the overrides of instances that have been absent for the retention time. */
     void forget(long epochMillis) {
         if (takenBack.values().removeIf(back -> back.untilEpochMillis() <= epochMillis)) {
             lapses++;

@@ -3,12 +3,12 @@ package io.tagbahn.server.store;
 
 import java.util.function.Consumer;
 
-/** The instances that carry one entry. Most entries have one: it stands for its own posting, at no further cost. */
+/** The instances listed under one entry. Most entries have a single instance, which then serves as its own posting. */
 sealed interface Posting permits StoredInstance, SharedPosting {
 
-    /** Hands over those of the instances that may be handed out now. */
+    /** Visits the instances that lookups may return. */
     void forEachOffered(Consumer<? super InstanceView> peers);
 
-    /** This posting and one more instance, not in it so far. For the writer only, on the newest posting of an entry. */
+    /** Returns this posting plus an instance that is not in it. Writer only, and only on the entry's newest posting. */
     Posting with(StoredInstance instance);
 }

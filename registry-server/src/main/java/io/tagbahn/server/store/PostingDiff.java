@@ -4,18 +4,18 @@ package io.tagbahn.server.store;
 import java.util.List;
 
 /**
- * The change of the entries under which an instance is posted, worked out once for its checks and for itself.
+ * A change to the entries under which an instance is posted, computed once for both the limit checks and the write.
  *
- * @param before entries until now
- * @param added entries that come
- * @param removed entries that go
- * @param size how many entries there will be
+ * @param before the current entries
+ * @param added entries to add
+ * @param removed entries to remove
+ * @param size the number of entries after the change
  */
 record PostingDiff(List<String> before, List<String> added, List<String> removed, int size) {
 
-    /** Both sorted, each entry once. */
+    /** Both lists must be sorted and distinct. */
     static PostingDiff of(List<String> before, List<String> after) {
-        // Registering the same again is usual: to find that out takes one look at each text.
+        // Fast path: an identical re-registration is common and needs only one pass.
         if (before.equals(after)) {
             return new PostingDiff(before, List.of(), List.of(), before.size());
         }

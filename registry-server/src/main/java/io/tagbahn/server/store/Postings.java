@@ -8,9 +8,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /**
- * The index entry → instances, and the order of the entries.
+ * The inverted index from entries to instances, and the sorted index of entries.
  *
- * <p>A lookup is one look into a hash table. Entries are held once: registrations and the order share the text.
+ * <p>A lookup is one hash table access. Each entry is one canonical string, shared by the hash table, the sorted index
+ * and the registrations.
  */
 final class Postings {
 
@@ -18,24 +19,27 @@ final class Postings {
     private volatile NameIndex names = NameIndex.EMPTY;
     private EntryListener listener = EntryListener.NONE;
 
-    /** Tells that what is said of those under the entries has changed. */
+    /** Notifies the listener that instances under these entries have changed. */
     void touched(List<String> entries) {
         if (!entries.isEmpty()) {
             listener.touched(entries);
         }
     }
 
-    /** Who is told of entries from now on. */
     void listener(EntryListener newListener) {
         listener = newListener;
     }
 
-    /** The entries as they are now; the snapshot never changes. */
+    /** Returns an immutable snapshot of the entries. */
     NameIndex names() {
         return names;
     }
 
-    /** Whether the entry is there; hands over those of its instances that may be handed out. */
+    /**
+     * Visits the entry's instances that lookups may return.
+     *
+     * @return whether the entry exists
+     */
     boolean forEachOffered(String entry, Consumer<? super InstanceView> peers) {
         Posting posting = byEntry.get(entry);
         if (posting == null) {
@@ -49,7 +53,7 @@ final class Postings {
         return byEntry.containsKey(entry);
     }
 
-    /** How many of the entries are not there yet. */
+    /** Counts the entries that are not in the index yet. */
     int countNew(List<String> entries) {
         int count = 0;
         for (String entry : entries) {
@@ -61,10 +65,10 @@ final class Postings {
     }
 
     /**
-     * Puts an instance under entries that it doesn't have yet. Readers may see it under some of them before others.
+     * Posts an instance under entries that it does not have yet. Readers may see it under some before others.
      *
      * @param entries sorted and distinct
-     * @return the same entries, as texts that all holders of an entry share
+     * @return the canonical strings of the same entries
      */
     List<String> add(List<String> entries, StoredInstance instance) {
         NameIndex present = names;
@@ -92,7 +96,7 @@ final class Postings {
         return shared;
     }
 
-    /** Takes an instance from entries that it has; entries without instances are gone at once. */
+    /** Removes an instance from entries that it has. An entry that loses its last instance is removed at once. */
     void remove(List<String> entries, StoredInstance instance) {
         List<String> removed = new ArrayList<>();
         for (String entry : entries) {

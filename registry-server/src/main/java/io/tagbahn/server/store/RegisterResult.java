@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a registration came to.
+ * The result of a registration.
  *
- * @param lease how long it lives without a heartbeat
- * @param removed entries that the instance had and has no longer, sorted
+ * @param lease how long the registration lives without a heartbeat
+ * @param removed entries that the instance no longer has; sorted
  */
 public record RegisterResult(long generation, Duration lease, List<String> removed) {}

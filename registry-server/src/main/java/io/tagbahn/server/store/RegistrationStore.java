@@ -28,22 +28,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registrations of a node and the postings derived from them.
  *
- * <p>Methods that take a {@link Now} write: one thread at a time may call them, and each sees what the one before did.
- * All others read and may be called by any thread at any time, also during a write. A reader may see the entries of a
- * registration appear one by one while it is being written; once the write has returned, every reader finds the instance
- * under exactly the entries of its newest generation, with the fields of that generation.
+ * <p>The store has a single writer. Methods that take a {@link Now} or are marked "writer only" must be called by one
+ * thread at a time, each call happening after the previous one. Lookups are lock-free and thread-safe, also during a
+ * write. While a registration is being written, a reader may see its entries appear one by one. Once the write has
+ * returned, every reader finds the instance under exactly the entries of its newest generation, with that generation's
+ * fields.
  *
- * <p>A write that throws has changed nothing.
+ * <p>A write that throws has no effect.
  */
 public final class RegistrationStore {
 
-    /** How far ahead of this node's clock a generation may be. */
+    /** How far a generation may be ahead of this node's clock. */
     public static final Duration GENERATION_AHEAD_MAX = Duration.ofMinutes(5);
 
-    /** Leases that end at one time are taken out in batches of this size, so that other writes come in between. */
+    /** Most leases that one tick expires, so that a mass expiry does not block other writes. */
     public static final int EXPIRED_PER_TICK_MAX = 1_000;
 
-    /** How long the end of a lease is put off so that other homes can be asked whether it goes on there. */
+    /** Grace period of an expired lease, during which the other homes are asked whether it was renewed there. */
     public static final Duration ENDING = Duration.ofMillis(400);
 
     private final StoreState holdings;
@@ -55,24 +56,24 @@ public final class RegistrationStore {
         this.copies = new ReplicaMerge(holdings);
     }
 
-    /** A store in which every lease ends at its end, however many do. */
+    /** Creates a store without self-preservation. */
     public RegistrationStore(StoreLimits limits, LeaseTerms terms) {
         this(limits, terms, SelfPreservationConfig.off());
     }
 
-    /** Who is told of entries that come and go, before anything is written. */
+    /** Sets the listener for entry changes. Call before the first write. */
     public void onEntries(EntryListener listener) {
         holdings.postings.listener(listener);
     }
 
-    // ------------------------------------------------------------ writing
+    // Local writes
 
     /**
-     * Registers an instance, or changes the tags of one.
+     * Registers an instance, or adds or removes its tags.
      *
-     * @throws InvalidArgument where the generation is too far ahead, or a limit would be passed
-     * @throws StaleGeneration where a newer registration or deregistration is known
-     * @throws NotFound where tags are to be added to or taken from an instance that is not registered
+     * @throws InvalidArgument if the generation is too far ahead or a limit would be exceeded
+     * @throws StaleGeneration if a newer registration or deregistration is known
+     * @throws NotFound if tags are added to or removed from an instance that is not registered
      */
     public RegisterResult register(RegisterCommand command, Now now) {
         InstanceId id = command.instance().id();
@@ -80,13 +81,13 @@ public final class RegistrationStore {
         checkAhead("generation", command.generation().orElse(0), now);
         if (command.mode() == RegisterMode.REPLACE) {
             long newest = known == null ? holdings.tombstones.newest(id, now.nanos()) : known.generation();
-            // Where only postings are held, the record of the same generation may have been lost on its way.
+            // If only postings are stored, the record of the same generation may have been lost in transit.
             long lowest = known == null || known.isHome() ? newest + 1 : newest;
             long generation = generation(command, newest, lowest, now);
             return replace(known, command, generation, now);
         }
         if (known == null || !known.isHome()) {
-            throw new NotFound("instance " + id + " is not registered: register it in full");
+            throw new NotFound("instance " + id + " is not registered; send a full registration first");
         }
         long lowest = known.generation() + (command.mode() == RegisterMode.ADD ? 0 : 1);
         long generation = generation(command, known.generation(), lowest, now);
@@ -100,8 +101,7 @@ public final class RegistrationStore {
         long asked = command.generation().getAsLong();
         if (asked < lowest) {
             throw new StaleGeneration(
-                    "instance " + command.instance().id() + " is known up to generation " + newest + "; this is "
-                            + asked,
+                    "instance " + command.instance().id() + " is already at generation " + newest + ", got " + asked,
                     newest);
         }
         return asked;
@@ -112,8 +112,8 @@ public final class RegistrationStore {
         if (generation > most) {
             throw new InvalidArgument(
                     field,
-                    generation + " is not within 1.." + most
-                            + ", which is five minutes ahead of this node's clock (milliseconds since 1970)");
+                    "must be between 1 and " + most
+                            + " (this node's clock plus five minutes, in milliseconds since 1970), got " + generation);
         }
     }
 
@@ -136,8 +136,8 @@ public final class RegistrationStore {
     }
 
     /**
-     * A new registration, or one with another check, is as good as it says. That has a version even where no verdict is
-     * known here: a node that missed the end of the registration before still holds what was found of that.
+     * A new registration, or one with a different check, starts with a passing verdict. The verdict gets a version even
+     * if none is known here, because a node that missed the end of the previous registration still has its verdict.
      */
     private static HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
         long before = known == null ? 0 : known.verdict().version();
@@ -177,8 +177,7 @@ public final class RegistrationStore {
         if (tags > holdings.limits.tagsPerRegistrationMax()) {
             throw new InvalidArgument(
                     "serviceTags",
-                    "the instance would have " + tags + " tags; at most " + holdings.limits.tagsPerRegistrationMax()
-                            + " are taken");
+                    "an instance may have at most " + holdings.limits.tagsPerRegistrationMax() + " tags, got " + tags);
         }
     }
 
@@ -189,7 +188,7 @@ public final class RegistrationStore {
         return new RegisterResult(generation, Duration.ofMillis(leaseMillis), removed);
     }
 
-    /** Renews leases of exactly the generations that are registered here. */
+    /** Renews the leases whose generation equals the registered one, and reports the others. */
     public HeartbeatResult heartbeat(List<LeaseRef> renewed, Now now) {
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
@@ -207,12 +206,12 @@ public final class RegistrationStore {
     }
 
     /**
-     * Takes an instance out and remembers up to which generation. Of an instance that is not registered the generation
-     * is remembered too: its registration may still be under way.
+     * Removes an instance and writes a tombstone. An unknown instance gets a tombstone too, because its registration
+     * may still be in flight.
      *
-     * @param lease generation 0 stands for the present one
-     * @throws StaleGeneration where a newer registration is there
-     * @throws InvalidArgument where the generation is too far ahead
+     * @param lease generation 0 means the current generation
+     * @throws StaleGeneration if a newer registration exists
+     * @throws InvalidArgument if the generation is too far ahead
      */
     public DeregisterResult deregister(LeaseRef lease, Now now) {
         checkAhead("lease.generation", lease.generation(), now);
@@ -228,7 +227,7 @@ public final class RegistrationStore {
         }
         if (lease.generation() != 0 && lease.generation() < stored.generation()) {
             throw new StaleGeneration(
-                    "instance " + id + " is registered with generation " + stored.generation() + "; this is "
+                    "instance " + id + " is registered with generation " + stored.generation() + ", got "
                             + lease.generation(),
                     stored.generation());
         }
@@ -240,10 +239,10 @@ public final class RegistrationStore {
     }
 
     /**
-     * Keeps an operator's word on an instance; UP takes it back.
+     * Sets an instance's status override; UP clears it.
      *
-     * @throws NotFound where the instance is not registered and no word on it is kept
-     * @throws InvalidArgument where no more words can be kept
+     * @throws NotFound if the instance is not registered and has no override
+     * @throws InvalidArgument if the limit on overrides is reached
      */
     public void setStatus(InstanceId id, InstanceStatus status, String reason, Now now) {
         StoredInstance stored = holdings.find(id);
@@ -260,10 +259,11 @@ public final class RegistrationStore {
     }
 
     /**
-     * Keeps what the checks of an instance have come to.
+     * Stores a health verdict.
      *
-     * @param checked the instance as it was checked: nothing is kept where it is another one by now
-     * @return what is held of it; absent where nothing was kept
+     * @param checked the instance as it was checked; the verdict is ignored if the check or its target has changed
+     *     since
+     * @return the updated instance, or empty if the verdict was ignored
      */
     public Optional<InstanceSnapshot> setVerdict(Instance checked, boolean failing, String reason, Now now) {
         StoredInstance stored = holdings.find(checked.id());
@@ -275,19 +275,19 @@ public final class RegistrationStore {
         return Optional.of(holdings.held(stored, now));
     }
 
-    /** Grows with every change of {@link #checkedInstances()}; for the writer. */
+    /** Increases with every change of {@link #checkedInstances()}. Writer only. */
     public long checkedVersion() {
         return holdings.checked.version();
     }
 
-    /** The instances with a check whose records are held; for the writer. */
+    /** Returns the instances that have a health check and whose home is this node. Writer only. */
     public List<CheckedInstance> checkedInstances() {
         return holdings.checked.snapshot();
     }
 
     /**
-     * Takes out instances whose leases have ended, a batch at most, and remembers their generations; forgets what has
-     * been remembered long enough. An instance is handed out until the first tick after its lease's end.
+     * Expires up to {@link #EXPIRED_PER_TICK_MAX} leases, writes their tombstones, and discards old tombstones and
+     * overrides. Lookups return an instance until the tick that removes it.
      */
     public Expiry tick(Now now) {
         List<InstanceSnapshot> ended = new ArrayList<>();
@@ -311,41 +311,41 @@ public final class RegistrationStore {
         return new Expiry(ended, ending, more);
     }
 
-    /** Takes in operators' words that were kept on disk, before anything else is written. */
+    /** Loads persisted status overrides. Call before the first write. */
     public void restore(List<OperatorStatus> kept, Now now) {
         holdings.operatorStatuses.restore(kept, now.epochMillis());
         holdings.operatorStatuses.forget(now.epochMillis());
     }
 
-    /** Grows with every change of {@link #operatorStatuses()}; for the writer. */
+    /** Increases with every change of {@link #operatorStatuses()}. Writer only. */
     public long operatorStatusesVersion() {
         return holdings.operatorStatuses.version();
     }
 
-    /** All operators' words; for the writer. */
+    /** Returns all status overrides. Writer only. */
     public List<OperatorStatus> operatorStatuses() {
         return holdings.operatorStatuses.snapshot();
     }
 
-    // ------------------------------------------------------------ writing, as one of several nodes
+    // Replication
 
     /**
-     * Says which entries this node owns from now on. Records post those alone; what is posted of others stays until
-     * it is {@linkplain #releasePosted released}.
+     * Sets the entries that this node owns. From now on records are posted under these only; existing postings under
+     * other entries stay until they are {@linkplain #releasePosted released}.
      *
-     * @param asks whether there are other homes, so that the end of a lease is told before it comes
+     * @param asks whether there are other homes to ask; if so, a tick reports a lease as ending before it expires it
      */
     public void own(Predicate<String> owned, boolean asks) {
         holdings.own(owned);
         asksBeforeEnding = asks;
     }
 
-    /** The same for all entries, as a node by itself owns them, and each of a cluster of no more than k. */
+    /** Like {@link #own} for all entries, as on a single node or in a cluster with no more members than replicas. */
     public void ownAll(boolean asks) {
         own(StoreState.ALL, asks);
     }
 
-    /** Takes in what another node says; idempotent, and the same in whatever order changes come. */
+    /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
     public ApplyOutcome apply(Change change, Now now) {
         ApplyOutcome outcome = copies.apply(change, now);
         StoredInstance stored = holdings.find(change.id());
@@ -355,7 +355,10 @@ public final class RegistrationStore {
         return outcome;
     }
 
-    /** The same from a node that may not have been told of the instance's end: it stays as doubtful as it was. */
+    /**
+     * Merges a change from a node that may have missed the instance's removal. The instance is unconfirmed afterwards,
+     * unless it was already confirmed at the same generation.
+     */
     public ApplyOutcome applyHearsay(Change change, Now now) {
         StoredInstance before = holdings.find(change.id());
         boolean confirmed = before != null && holdings.isConfirmed(before);
@@ -368,12 +371,12 @@ public final class RegistrationStore {
         return outcome;
     }
 
-    /** From now on all that is held counts as unconfirmed, until another node tells of it. */
+    /** Marks every stored instance as unconfirmed until it is written or received from another node again. */
     public void doubtAll() {
         holdings.doubtAll();
     }
 
-    /** What is held of instances in a bucket without a record, and nobody has told of since all was doubted. */
+    /** Returns the unconfirmed instances of a bucket for which this node has only postings. */
     public List<InstanceSnapshot> unconfirmed(int bucket, Now now) {
         List<InstanceSnapshot> unconfirmed = new ArrayList<>();
         for (StoredInstance stored : holdings.sorted(bucket)) {
@@ -384,12 +387,12 @@ public final class RegistrationStore {
         return unconfirmed;
     }
 
-    /** What is held of an instance; for the writer. */
+    /** Returns a snapshot of an instance. Writer only. */
     public Optional<InstanceSnapshot> held(InstanceId id, Now now) {
         return Optional.ofNullable(holdings.find(id)).map(stored -> holdings.held(stored, now));
     }
 
-    /** What is held of the instances in a bucket, in the order of their ids; for the writer. */
+    /** Returns snapshots of a bucket's instances, sorted by id. Writer only. */
     public List<InstanceSnapshot> held(int bucket, Optional<InstanceId> after, Now now) {
         List<InstanceSnapshot> held = new ArrayList<>();
         for (StoredInstance stored : holdings.sorted(bucket)) {
@@ -400,10 +403,7 @@ public final class RegistrationStore {
         return held;
     }
 
-    /**
-     * Hands what is held of the instances in a bucket to the visitor, in the order of their ids, until it declines one;
-     * for the writer.
-     */
+    /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. Writer only. */
     public void visitHeld(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
         for (StoredInstance stored : holdings.sorted(bucket)) {
             boolean behind = after.isEmpty() || stored.id().compareTo(after.get()) > 0;
@@ -413,21 +413,21 @@ public final class RegistrationStore {
         }
     }
 
-    /** What is remembered of an instance that somebody deregistered, and that is not held; for the writer. */
+    /** Returns the tombstone of an instance that was explicitly deregistered and is not stored. Writer only. */
     public Optional<Tombstone> deregistered(InstanceId id, Now now) {
         return holdings.find(id) == null
                 ? holdings.tombstones.get(id, now.nanos()).filter(tombstone -> !tombstone.ended())
                 : Optional.empty();
     }
 
-    /** What is remembered of instances in a bucket that are gone, in the order of their ids; for the writer. */
+    /** Returns the tombstones of a bucket's removed instances, sorted by id. Writer only. */
     public List<Tombstone> gone(int bucket, Now now) {
         List<Tombstone> gone = holdings.tombstones.sorted(bucket, now.nanos());
         gone.removeIf(tombstone -> holdings.find(tombstone.id()) != null);
         return gone;
     }
 
-    /** Puts off the end of a lease that goes on at another home. */
+    /** Extends a lease that was renewed on another home. */
     public void prolong(LeaseRef lease, long leftMillis, Now now) {
         StoredInstance stored = holdings.find(lease.instanceId());
         if (stored != null
@@ -438,7 +438,7 @@ public final class RegistrationStore {
         }
     }
 
-    /** Lets go of a record that other nodes are the homes of by now; what is posted of it stays. */
+    /** Drops a record whose homes are now other nodes. Its postings stay. */
     public void releaseHome(LeaseRef lease, Now now) {
         StoredInstance stored = holdings.find(lease.instanceId());
         if (stored != null && stored.isHome() && stored.generation() == lease.generation()) {
@@ -449,7 +449,10 @@ public final class RegistrationStore {
         }
     }
 
-    /** Takes an instance from entries that this node doesn't own, and posts those of a record that it does. */
+    /**
+     * Removes an instance from the entries that this node does not own. A full record is also posted under newly owned
+     * entries.
+     */
     public void releasePosted(InstanceId id, Now now) {
         StoredInstance stored = holdings.find(id);
         if (stored == null) {
@@ -471,33 +474,32 @@ public final class RegistrationStore {
         return holdings.terms.leaseDefault();
     }
 
-    /** Whether leases are held past their end, because too many ended at once. */
+    /** Returns whether self-preservation has paused expiry because too many leases lapsed together. */
     public boolean isHolding() {
         return holdings.leases().isHolding();
     }
 
-    // ------------------------------------------------------------ reading
+    // Reads
 
     /**
-     * Hands over the instances under an entry that may be handed out, in the order in which they came.
+     * Visits the available instances under an entry, in the order in which they were posted.
      *
-     * @return whether an instance is registered under the entry, up or not
+     * @return whether any instance is registered under the entry, available or not
      */
     public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
         return holdings.postings.forEachOffered(entry, peers);
     }
 
-    /** Whether an instance is registered under the entry, up or not. */
+    /** Returns whether any instance is registered under the entry, available or not. */
     public boolean hasEntry(String entry) {
         return holdings.postings.hasEntry(entry);
     }
 
     /**
-     * Hands entries to the visitor in the order of {@link Utf8#ORDER}, until it declines one; all of them as they are at
-     * one moment.
+     * Visits a consistent snapshot of the entries in {@link Utf8#ORDER}, until the visitor returns false.
      *
-     * @param prefix what they begin with
-     * @param after only entries behind this one
+     * @param prefix only entries that start with it are visited
+     * @param after if present, only entries that sort after it are visited
      */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
         holdings.postings.names().visit(prefix, after, visitor);
@@ -507,33 +509,36 @@ public final class RegistrationStore {
         return holdings.postings.names().size();
     }
 
-    /** Grows whenever something changes that is {@linkplain InstanceSnapshot held} in a bucket, but what is left of leases; for the writer. */
+    /**
+     * Increases whenever an {@link InstanceSnapshot} in the bucket changes, except for its remaining lease time. Writer
+     * only.
+     */
     public long version(int bucket) {
         return holdings.version(bucket);
     }
 
-    /** Hands over the instances of a bucket, each with what {@link #version} is for all of them; for the writer. */
+    /** Visits the instances of a bucket, each with its own {@linkplain #version version}. Writer only. */
     public void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
         holdings.forEachVersion(bucket, visitor);
     }
 
-    /** Whether anything is held of an instance; for the writer. */
+    /** Returns whether the instance's record or any of its postings is stored. Writer only. */
     public boolean holds(InstanceId id) {
         return holdings.find(id) != null;
     }
 
-    /** Entries that are held of an instance; for the writer. */
+    /** Returns the number of stored entries of an instance. Writer only. */
     public int entryCount(InstanceId id) {
         StoredInstance stored = holdings.find(id);
         return stored == null ? 0 : Math.max(stored.entries().length, stored.posted().length);
     }
 
-    /** Instances of which something is held in a bucket; for the writer. */
+    /** Returns the number of instances in a bucket. Writer only. */
     public int instanceCount(int bucket) {
         return holdings.instanceCount(bucket);
     }
 
-    /** Leases that are kept here; by the thread that writes. */
+    /** Returns the number of leases. Writer only. */
     public int leaseCount() {
         return holdings.leases().size();
     }

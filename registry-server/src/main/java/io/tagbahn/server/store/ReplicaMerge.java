@@ -13,13 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How what other nodes say of an instance and what is held of it become one.
+ * Merges a change received from another node into the local state. The merge is idempotent and commutative.
  *
- * <p>The newer generation stands. Of one generation there may be several forms: where two callers registered the same
- * instance with the same number, the one with the greater {@linkplain ContentHash#compare hash} stands; where they go back
- * to the same replacement they are parts of one list of tags, and unite. So the result is the same in whatever order, and however often, changes come. A
- * deregistration stands over its own generation and all before; the end of a lease only where the lease has ended here
- * too. An operator's word is merged by its own version, and so is what checks came to, as long as the same is checked.
+ * <ul>
+ *   <li>The higher generation wins.
+ *   <li>If two callers registered one instance with the same generation, the greater {@linkplain ContentHash#compare
+ *       hash} wins. Copies that derive from the same full registration are parts of one tag list and are united.
+ *   <li>A deregistration wins over its own generation and all earlier ones.
+ *   <li>A lease expiry wins over its own generation only if the lease has expired here too. Otherwise the minority side
+ *       of a healed partition could remove instances that stayed alive on the other side.
+ *   <li>Status overrides are merged by their own version. So are health verdicts, as long as the check is the same.
+ * </ul>
  */
 final class ReplicaMerge {
 
@@ -72,7 +76,7 @@ final class ReplicaMerge {
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, copy.generation(), removed);
     }
 
-    /** The entries of the record that is here, if there is one. */
+    /** Returns the entries of the local record, or none if this node has no record. */
     private static List<String> recorded(@Nullable StoredInstance known) {
         return known != null && known.isHome() ? List.of(known.entries()) : List.of();
     }
@@ -89,7 +93,8 @@ final class ReplicaMerge {
                 ? EntrySets.union(Arrays.asList(known.posted()), copy.entries())
                 : copy.entries();
         if (entries.isEmpty()) {
-            // Not ours any more; nothing older may come back, or come late, under entries that it has lost.
+            // This node owns none of the entries any more. The tombstone keeps an older copy from restoring the removed
+            // ones.
             if (known == null) {
                 if (copy.generation() > holdings.tombstones.newest(copy.id(), now.nanos())) {
                     holdings.tombstones.put(copy.id(), copy.generation(), true, Long.MAX_VALUE, now.nanos());
@@ -103,7 +108,7 @@ final class ReplicaMerge {
         checkRoom(known, reposting);
         word(copy.id(), copy.word(), known, now);
         if (known != null && order == Order.NEWER) {
-            // The record here is of an older generation: another home will bring the new one.
+            // The local record is outdated; another home will send the new one.
             holdings.stopHome(known);
         }
         StoredInstance stored = holdings.placed(known, copy.instance(), copy.verdict(), now);
@@ -153,7 +158,7 @@ final class ReplicaMerge {
         NEWER
     }
 
-    /** How what comes stands to what is here. */
+    /** Orders an incoming copy relative to the local state. */
     private Order order(@Nullable StoredInstance known, Instance instance, long generation, long origin, Now now) {
         if (known != null) {
             if (generation != known.generation()) {

@@ -4,10 +4,10 @@ package io.tagbahn.server.store;
 import java.time.Duration;
 
 /**
- * The judgement that so many leases have ended at once that it is more likely that heartbeats don't get through.
+ * Self-preservation: pauses expiry when so many leases lapse together that lost heartbeats are the likelier cause.
  *
- * <p>Then nothing is ended for a while: until heartbeats have been back for a window, or the longest time has passed.
- * What ends in the window after that ends for real.
+ * <p>The pause lasts until heartbeats have been back for one window, or until the configured maximum. Leases that lapse
+ * in the window after a pause expire without starting another.
  */
 final class SelfPreservation {
 
@@ -31,10 +31,10 @@ final class SelfPreservation {
     }
 
     /**
-     * Takes note of leases that have ended and not been taken out yet.
+     * Records newly lapsed leases that have not been removed yet.
      *
-     * @param present all leases, these included
-     * @return whether they are to be held
+     * @param present the number of all leases, including the lapsed ones
+     * @return whether expiry is paused
      */
     boolean holds(int ended, int present, long nowNanos) {
         turn(nowNanos);
@@ -43,7 +43,7 @@ final class SelfPreservation {
             return true;
         }
         int recent = endedInWindow + endedInWindowBefore;
-        // Those that ended before are no longer present.
+        // Leases that expired earlier in the window are no longer counted in present.
         long population = (long) present - ended + recent;
         if (ended > 0 && !exempt && recent >= terms.least() && recent > terms.share() * population) {
             holding = true;
@@ -74,7 +74,7 @@ final class SelfPreservation {
         }
     }
 
-    /** A lease that is held was renewed: heartbeats get through again. */
+    /** Records that a retained lease was renewed, which shows that heartbeats arrive again. */
     void renewed(long nowNanos) {
         if (holding && holdEndsNanos - nowNanos > windowNanos) {
             holdEndsNanos = nowNanos + windowNanos;

@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * A posting of two instances or more; immutable to readers.
+ * A posting of two or more instances; immutable for readers.
  *
- * <p>Successive postings share one array, of which each sees its own first part: the writer appends behind the part that
- * readers see. So the millionth instance of a name costs no more than the first.
+ * <p>Successive postings share one array, and each sees only its own prefix. The writer appends past the end that
+ * readers see, so adding an instance takes amortized constant time.
  */
 final class SharedPosting implements Posting {
 
@@ -32,7 +32,7 @@ final class SharedPosting implements Posting {
         return new SharedPosting(longer, size + 1);
     }
 
-    /** This posting without an instance that is in it; one that is left stands alone. */
+    /** Returns this posting minus an instance that is in it. A single remaining instance becomes the posting itself. */
     Posting without(StoredInstance instance) {
         int at = 0;
         while (instances[at] != instance) {

@@ -2,14 +2,14 @@
 package io.tagbahn.server.store;
 
 /**
- * How much a store takes in; past a limit a write is refused and nothing changes.
+ * Capacity limits of a store. A write that would exceed one is rejected and has no effect.
  *
- * @param instancesMax instances in all
- * @param entriesMax entries in all, service names and tags alike
- * @param tagsPerRegistrationMax entries of one instance, its service name not counted
- * @param tagBytesMax bytes of UTF-8 of the entries of one instance, which nodes copy as one message
- * @param tombstonesMax instances that are gone and still remembered; past it the oldest is forgotten early
- * @param operatorStatusesMax instances on which an operator's word is kept
+ * @param instancesMax most instances
+ * @param entriesMax most entries, counting both service names and tags
+ * @param tagsPerRegistrationMax most entries of one instance, not counting its service name
+ * @param tagBytesMax most UTF-8 bytes in the entries of one instance, which are replicated in one message
+ * @param tombstonesMax most tombstones; beyond it the oldest is evicted early
+ * @param operatorStatusesMax most instances with a status override
  */
 public record StoreLimits(
         int instancesMax,

@@ -15,7 +15,10 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that a store holds, and the steps of which every write is made. Of the writer, but for the postings. */
+/**
+ * The state of a store and the primitive steps from which writes are built. Confined to the writer, except for the
+ * postings.
+ */
 final class StoreState {
 
     static final Predicate<String> ALL = entry -> true;
@@ -34,7 +37,7 @@ final class StoreState {
     private final LeaseTable leases;
     private Predicate<String> owned = ALL;
     private volatile int instanceCount;
-    /** How often all that is held was doubted. */
+    /** Incremented each time all instances are marked unconfirmed. */
     private int doubts;
 
     StoreState(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
@@ -57,7 +60,7 @@ final class StoreState {
         return instances.size(bucket);
     }
 
-    /** As {@link RegistrationStore#version}. */
+    /** See {@link RegistrationStore#version}. */
     long version(int bucket) {
         return changesByBucket[bucket] + operatorStatuses.lapses();
     }
@@ -66,7 +69,7 @@ final class StoreState {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
     }
 
-    /** As {@link RegistrationStore#forEachVersion}. */
+    /** See {@link RegistrationStore#forEachVersion}. */
     void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
         instances.forEach(
                 bucket, stored -> visitor.accept(stored.id(), stored.changedAt() + operatorStatuses.lapses()));
@@ -84,7 +87,7 @@ final class StoreState {
         stored.confirmedAt(doubts);
     }
 
-    /** Whether it was written, or another node told of it, since all was doubted last. */
+    /** Returns whether the instance was written or received since all instances were last marked unconfirmed. */
     boolean isConfirmed(StoredInstance stored) {
         return stored.confirmedAt() == doubts;
     }
@@ -93,7 +96,7 @@ final class StoreState {
         return leases;
     }
 
-    /** Which entries are found at this node from now on; those of instances that are there stay until changed. */
+    /** Sets the entries that this node owns. Existing postings stay until their instance changes. */
     void own(Predicate<String> newOwned) {
         owned = newOwned;
     }
@@ -114,15 +117,15 @@ final class StoreState {
     void checkRoomForInstance() {
         if (instances.size() >= limits.instancesMax()) {
             throw new InvalidArgument(
-                    "instance", "this node holds " + limits.instancesMax() + " instances, which is the most it takes");
+                    "instance", "this node has reached its limit of " + limits.instancesMax() + " instances");
         }
     }
 
-    /** Refuses entries that no message would hold, so that no other node could be told of them. */
+    /** Rejects entries that would not fit into one message and so could not be replicated. */
     void checkBytes(List<String> entries) {
         long bytes = 0;
         for (String entry : entries) {
-            bytes += 3L * entry.length(); // what a character takes at most
+            bytes += 3L * entry.length(); // upper bound on the UTF-8 bytes of a char
         }
         if (bytes > limits.tagBytesMax()) {
             bytes = entries.stream().mapToLong(Utf8::length).sum();
@@ -130,8 +133,8 @@ final class StoreState {
         if (bytes > limits.tagBytesMax()) {
             throw new InvalidArgument(
                     "serviceTags",
-                    "the tags and the name of the instance would take " + bytes + " bytes of UTF-8; at most "
-                            + limits.tagBytesMax() + " are taken");
+                    "the tags and name of an instance must be at most " + limits.tagBytesMax() + " bytes of UTF-8, got "
+                            + bytes);
         }
     }
 
@@ -139,12 +142,11 @@ final class StoreState {
         if (postings.names().size() + added.size() > limits.entriesMax()
                 && postings.names().size() + postings.countNew(added) > limits.entriesMax()) {
             throw new InvalidArgument(
-                    "serviceTags",
-                    "this node would hold more than " + limits.entriesMax() + " entries, which is the most it takes");
+                    "serviceTags", "this node would exceed its limit of " + limits.entriesMax() + " entries");
         }
     }
 
-    /** Those of the entries that this node owns; the same list where it owns all. */
+    /** Returns the entries that this node owns; the same list if it owns all entries. */
     List<String> ownedOf(List<String> entries) {
         if (owned == ALL) {
             return entries;
@@ -159,10 +161,9 @@ final class StoreState {
     }
 
     /**
-     * The instance's place, now with these fields; made where there is none.
+     * Sets an instance's fields, creating its slot if necessary.
      *
-     * @param verdict of checks of the instance with these fields; one on what is checked in the same way already stays
-     *     where it is newer
+     * @param verdict the health verdict for these fields; a newer stored verdict for the same check is retained
      */
     StoredInstance placed(@Nullable StoredInstance known, Instance instance, HealthVerdict verdict, Now now) {
         StoredInstance stored = known == null ? new StoredInstance(instance) : known;
@@ -180,7 +181,7 @@ final class StoreState {
         return stored;
     }
 
-    /** What is said of an instance from now on. */
+    /** Updates an instance's fields and effective status, and notifies the listener if lookups are affected. */
     void change(StoredInstance stored, Instance instance) {
         changed(stored);
         if (stored.change(instance, effectiveStatus(instance))) {
@@ -189,7 +190,7 @@ final class StoreState {
         checked.note(stored);
     }
 
-    /** Keeps what the checks of the instance as it is have come to, where it stands over what is known. */
+    /** Stores a health verdict for the instance's current check, if it supersedes the stored one. */
     void verdict(StoredInstance stored, HealthVerdict verdict) {
         if (verdict.standsOver(stored.verdict())) {
             stored.verdict(verdict);
@@ -201,12 +202,12 @@ final class StoreState {
         return instance.status().stricter(operatorStatuses.status(instance.id()));
     }
 
-    /** What it comes to where an instance is posted under exactly these entries from now on. */
+    /** Computes the change that posts an instance under exactly these entries. */
     PostingDiff reposting(@Nullable StoredInstance known, List<String> entries) {
         return PostingDiff.of(known == null ? List.of() : Arrays.asList(known.posted()), entries);
     }
 
-    /** Carries it out; answers the entries as texts that all holders share. */
+    /** Applies the change and returns the canonical strings of the posted entries. */
     private String[] post(StoredInstance stored, PostingDiff reposting) {
         changed(stored);
         if (reposting.isNothing()) {
@@ -218,7 +219,7 @@ final class StoreState {
                 .toArray(String[]::new);
     }
 
-    /** Makes the entries of a record these, and posts it under those that this node owns. */
+    /** Sets a record's entries and posts it under those that this node owns. */
     void record(StoredInstance stored, List<String> entries, PostingDiff own) {
         String[] posted = post(stored, own);
         if (own.isNothing() && entries.equals(Arrays.asList(stored.entries()))) {
@@ -228,7 +229,7 @@ final class StoreState {
         stored.entries(all, posted);
     }
 
-    /** Posts an instance under entries that another node says this one owns. */
+    /** Posts an instance under the entries that another node sent, without changing the record. */
     void postOnly(StoredInstance stored, PostingDiff entries) {
         stored.entries(stored.isHome() ? stored.entries() : new String[0], post(stored, entries));
     }
@@ -247,7 +248,10 @@ final class StoreState {
         }
     }
 
-    /** What others may count on: nothing where the lease is about to end, something where its end is put off. */
+    /**
+     * Returns the remaining lease time to report to other nodes: 0 during the grace period, and at least one heartbeat
+     * interval during self-preservation.
+     */
     long leftMillis(StoredInstance stored, Now now) {
         if (!stored.isHome() || stored.isEnding()) {
             return 0;
@@ -260,7 +264,7 @@ final class StoreState {
         return Math.max(least, left);
     }
 
-    /** Lets go of the record and its lease, and keeps what is posted. */
+    /** Drops the record and its lease but keeps the postings. */
     void stopHome(StoredInstance stored) {
         changed(stored);
         if (stored.isHome()) {
@@ -273,13 +277,13 @@ final class StoreState {
         }
     }
 
-    /** Takes an instance out, and remembers up to which generation it is gone. */
+    /** Removes an instance and writes a tombstone. */
     void drop(StoredInstance stored, long generation, boolean leaseEnded, Now now) {
         forget(stored, now);
         tombstones.put(stored.id(), generation, leaseEnded, Long.MAX_VALUE, now.nanos());
     }
 
-    /** Takes an instance out that is none of this node's business any more. */
+    /** Removes an instance without writing a tombstone. */
     void forget(StoredInstance stored, Now now) {
         stored.withdraw();
         stopHome(stored);
@@ -304,7 +308,7 @@ final class StoreState {
                 stored.verdict());
     }
 
-    /** When the word's instance was last seen, for the time that the word is kept. */
+    /** Returns when an instance was last seen, for the retention of its override; empty while it is stored. */
     static OptionalLong goneSince(@Nullable StoredInstance stored, Now now) {
         return stored == null ? OptionalLong.of(now.epochMillis()) : OptionalLong.empty();
     }

@@ -9,46 +9,49 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one instance in the store, the same object for as long as it is there.
+ * The mutable slot of one instance; the same object for as long as the instance is stored.
  *
- * <p>Postings point here, so that a change of the instance's fields or status shows under all its entries at once and
- * touches no posting. All but {@link #offered} belongs to the writer.
+ * <p>Postings point to the slot, so a change of fields or status appears under all entries at once and touches no
+ * posting. Everything except {@link #offered} is confined to the writer.
  */
 final class StoredInstance implements Posting {
 
     private static final String[] NONE = {};
 
-    /** What readers get; null while the instance is not handed out. */
+    /** The view that readers get; null while the instance is unavailable. */
     private volatile @Nullable InstanceView offered;
 
     private Instance instance;
-    /** Of the checks of the instance as it is. */
+    /** The verdict of the instance's current health check. */
     private HealthVerdict verdict = HealthVerdict.NONE;
-    /** All entries, where this node is a home; in the order of {@link Utf8#ORDER}, distinct, the name among them. */
+    /** All entries including the service name, distinct and in {@link Utf8#ORDER}; empty unless this node is a home. */
     private String[] entries = NONE;
-    /** Those under which the instance is found here, in the same order; the same array where that is all of them. */
+    /**
+     * The entries under which this node lists the instance, in the same order; the same array as {@code entries} if
+     * they are equal.
+     */
     private String[] posted = NONE;
 
     private boolean home;
-    /** Whether the end of the lease was told and is waited for. */
+    /** Whether the lease has lapsed and is in its grace period. */
     private boolean ending;
 
     private long generation;
-    /** Of the replacement that it goes back to. */
+    /** Hash of the full registration that this state derives from. */
     private long origin;
 
-    /** The count of changes in its bucket at its own last one. */
+    /** The bucket's change count at this instance's last change. */
     private long changedAt;
 
     private long expiresNanos;
-    /** When {@link LeaseHeap} looks at the lease next; never later than its end. */
+    /** When {@link LeaseHeap} next examines the lease; never later than its expiry. */
     private long dueNanos;
 
     private int leaseMillis;
-    /** Which doubt about all that is held it has outlived. */
+    /** The store's confirmation epoch in which the instance was last confirmed. */
     private int confirmedAt;
 
-    /** Where {@link LeaseHeap} keeps this lease. */
+    /** The lease's index in {@link LeaseHeap}. */
     private int leasePosition;
 
     StoredInstance(Instance instance) {
@@ -72,20 +75,20 @@ final class StoredInstance implements Posting {
     }
 
     /**
-     * The instance as it is from now on, and the status that holds for it. One that fails its checks isn't up.
+     * Sets the instance's fields and effective status. An instance that fails its health check is unavailable.
      *
-     * @return whether readers get something else than before
+     * @return whether readers see a change
      */
     boolean change(Instance newInstance, InstanceStatus effective) {
         if (!instance.equals(newInstance)) {
-            instance = newInstance; // else the peer would keep the one, and this the other
+            instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
         }
         InstanceView present = offered;
         if (effective != InstanceStatus.UP || verdict.failing()) {
             offered = null;
             return present != null;
         }
-        // A peer carries the forms that edges have made of it: keep it where nothing changed.
+        // The view caches an encoded form, so keep it if nothing changed.
         boolean changed = present == null || !present.instance().equals(newInstance);
         if (changed) {
             offered = new InstanceView(instance);
@@ -93,7 +96,7 @@ final class StoredInstance implements Posting {
         return changed;
     }
 
-    /** From now on no reader gets the instance, whatever posting it holds. */
+    /** Hides the instance from all readers, including those that hold an old posting. */
     void withdraw() {
         offered = null;
     }
@@ -111,7 +114,7 @@ final class StoredInstance implements Posting {
         posted = newPosted;
     }
 
-    /** Whether the record is kept here, with its lease; otherwise only entries that this node owns. */
+    /** Returns whether this node has the full record and its lease, rather than only postings. */
     boolean isHome() {
         return home;
     }

@@ -5,15 +5,16 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.Change;
 
 /**
- * What is remembered of an instance that is gone.
+ * The marker of a removed instance.
  *
- * @param generation up to which nothing may bring it back
- * @param ended whether its lease ended; otherwise somebody deregistered it
- * @param keptMillis how much longer it is remembered
+ * @param generation copies up to this generation cannot restore the instance
+ * @param ended true if the lease expired, false if the instance was deregistered
+ * @param keptMillis the remaining lifetime; replicating this instead of restarting it keeps tombstones from living
+ *     forever
  */
 public record Tombstone(InstanceId id, long generation, boolean ended, long keptMillis) {
 
-    /** The same, for another node. */
+    /** Converts the tombstone to a change for another node. */
     public Change.Removal removal() {
         return new Change.Removal(id, generation, ended, keptMillis);
     }

@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest generations of instances that are gone, so that a late message can't bring them back.
+ * The tombstones of removed instances, which keep a delayed message from restoring them.
  *
- * <p>A ring of fixed size, allocated at once: a node that sees many short-lived instances needs no more memory than one
- * that sees none. Where the ring is full, the oldest gives way before its time. They are found by 64-bit hashes of the
- * ids: should two ever collide, one of them has to come with a generation above the other's. The ids themselves are kept
- * as bytes, for other nodes.
+ * <p>They are stored in a preallocated ring buffer, so memory use does not depend on churn. If the buffer is full, the
+ * oldest tombstone is evicted early; a delayed message can then restore its instance until the lease expires. Lookup is
+ * by a 64-bit hash of the id. If two ids ever collide, one instance needs a generation above the other's. The ids
+ * themselves are stored as bytes, for replication.
  */
 final class Tombstones {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
-    /** What an id takes on average; where they are longer, fewer are remembered. */
+    /** Assumed average size of an id; with longer ids, fewer tombstones fit. */
     private static final int ID_BYTES = 48;
-    /** More than the longest id has, for rings of a few. */
+    /** Minimum size of the id buffer, so that even a tiny ring fits the longest id. */
     private static final int ID_BYTES_LEAST = 1 << 12;
 
     private static final int NONE = -1;
@@ -33,17 +33,19 @@ final class Tombstones {
     private final long[] generations;
     private final long[] forgottenAtNanos;
     private final BitSet ended;
-    /** Open addressing: position in the ring plus one, 0 where free; twice to four times as long as the ring. */
+    /**
+     * Open-addressing hash table of ring positions plus one; 0 is a free slot. Two to four times the size of the ring.
+     */
     private final int[] table;
 
-    /** Ids one after the other, round and round. */
+    /** Circular buffer of the ids' bytes. */
     private final byte[] idBytes;
 
     private final int[] idStart;
     private final int[] idLength;
     private int idBytesUsed;
 
-    /** Those of a bucket, oldest first: its first and last position, and the way from one to the next. */
+    /** A linked list per bucket, oldest first: the head, tail and next positions. */
     private final int[] bucketFirst = new int[Buckets.COUNT];
 
     private final int[] bucketLast = new int[Buckets.COUNT];
@@ -71,25 +73,24 @@ final class Tombstones {
         return count;
     }
 
-    /** The generation below and at which nothing may bring the instance back; 0 where none is remembered. */
+    /** Returns the highest removed generation of the instance, or 0 if there is no tombstone. */
     long newest(InstanceId id, long nowNanos) {
         int position = find(id, nowNanos);
         return position == NONE ? 0 : generations[position];
     }
 
-    /** Whether the newest generation ended with its lease, so that a home where the lease goes on knows better. */
+    /** Returns whether the tombstone is from a lease expiry, which a home with a live lease may overrule. */
     boolean isEnded(InstanceId id, long nowNanos) {
         int position = find(id, nowNanos);
         return position != NONE && ended.get(position);
     }
 
-    /** What is remembered of an instance. */
     Optional<Tombstone> get(InstanceId id, long nowNanos) {
         int position = find(id, nowNanos);
         return position == NONE ? Optional.empty() : Optional.of(tombstone(id, position, nowNanos));
     }
 
-    /** All of a bucket, in the order of ids. */
+    /** Returns the tombstones of a bucket, sorted by id. */
     List<Tombstone> sorted(int bucket, long nowNanos) {
         forget(nowNanos);
         List<Tombstone> sorted = new ArrayList<>();
@@ -106,7 +107,7 @@ final class Tombstones {
     private int find(InstanceId id, long nowNanos) {
         forget(nowNanos);
         int position = table[slotOf(hash(id))] - 1;
-        // One that another node handed over may be forgotten before those that stand in front of it.
+        // A replicated tombstone may expire before older ones that precede it in the ring.
         return position >= 0 && forgottenAtNanos[position] - nowNanos > 0 ? position : NONE;
     }
 
@@ -118,15 +119,15 @@ final class Tombstones {
                 (forgottenAtNanos[position] - nowNanos) / NANOS_PER_MILLI);
     }
 
-    /** Remembers that the instance was deregistered, up to this generation. */
+    /** Records a deregistration up to this generation. */
     void put(InstanceId id, long generation, long nowNanos) {
         put(id, generation, false, Long.MAX_VALUE, nowNanos);
     }
 
     /**
-     * Remembers that the instance is gone, up to this generation.
+     * Records a removal up to this generation.
      *
-     * @param keptMillis for how long, where that is less than usual
+     * @param keptMillis the tombstone's lifetime; capped at the configured one
      */
     void put(InstanceId id, long generation, boolean leaseEnded, long keptMillis, long nowNanos) {
         long before = newest(id, nowNanos);
@@ -182,7 +183,7 @@ final class Tombstones {
         return new InstanceId(new String(text, StandardCharsets.UTF_8));
     }
 
-    /** Forgets what has been remembered long enough. */
+    /** Discards expired tombstones. */
     void forget(long nowNanos) {
         while (count > 0 && forgottenAtNanos[oldest] - nowNanos <= 0) {
             forgetOldest();
@@ -205,7 +206,7 @@ final class Tombstones {
         count--;
     }
 
-    /** The slot of the hash, or the free one where it would go. */
+    /** Returns the slot of the hash, or the free slot in which it would be inserted. */
     private int slotOf(long hash) {
         int slot = home(hash);
         while (table[slot] != 0 && hashes[table[slot] - 1] != hash) {
@@ -218,7 +219,7 @@ final class Tombstones {
         return (int) (hash >>> 32) & (table.length - 1);
     }
 
-    /** Empties a slot and moves those up that were only behind it because it was taken. */
+    /** Frees a slot by backward-shift deletion. */
     private void free(int slot) {
         int mask = table.length - 1;
         int hole = slot;

@@ -4,23 +4,23 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Tag;
 import java.util.Comparator;
 
-/** Order and length of text as its UTF-8 bytes have them, without making the bytes. */
+/** Computes the UTF-8 order and length of strings without encoding them. */
 public final class Utf8 {
 
     /**
-     * The order of UTF-8 bytes, which is the order of code points. {@link String#compareTo} differs from it where a
-     * character outside the basic plane meets one of U+E000..U+FFFF.
+     * UTF-8 byte order, which equals code point order. {@link String#compareTo} differs from it when a supplementary
+     * character is compared with one in U+E000..U+FFFF.
      */
     public static final Comparator<String> ORDER = Tag.SPELLING_ORDER;
 
     private Utf8() {}
 
     static int compare(String a, String b) {
-        // Most that are compared here are the same texts; that is found out without looking at each character.
+        // Most comparisons are between identical strings, for which equals() is faster.
         return a.equals(b) ? 0 : ORDER.compare(a, b);
     }
 
-    /** Length in bytes of UTF-8 of text that holds no lone surrogate. */
+    /** Returns the UTF-8 length in bytes of a string without unpaired surrogates. */
     public static int length(String text) {
         int bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
