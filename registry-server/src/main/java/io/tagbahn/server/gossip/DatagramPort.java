@@ -24,8 +24,8 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket for datagrams of membership, on one event loop. */
-// What becomes of a datagram is nobody\'s to know; the channel reports what fails through its handlers.
+/** The UDP socket for gossip, bound to one event loop. */
+// Datagrams are best effort, and the channel reports failures to its handlers.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DatagramPort {
 
@@ -40,8 +40,8 @@ final class DatagramPort {
     /**
      * Binds the socket.
      *
-     * @param received told of each datagram, on the loop
-     * @throws UncheckedIOException where the port can't be had
+     * @param received called with each datagram, on the event loop
+     * @throws UncheckedIOException if the port cannot be bound
      */
     static DatagramPort open(EventLoop loop, InetSocketAddress bind, BiConsumer<HostPort, byte[]> received) {
         ChannelFuture bound = new Bootstrap()
@@ -61,12 +61,12 @@ final class DatagramPort {
         Throwable failure = bound.cause();
         if (failure != null) {
             throw new UncheckedIOException(
-                    "cannot listen at " + bind + " for datagrams: " + failure.getMessage(), new IOException(failure));
+                    "cannot bind " + bind + " for gossip (UDP): " + failure.getMessage(), new IOException(failure));
         }
         return new DatagramPort(bound.channel());
     }
 
-    /** Sends it with the next {@link #flush}; dropped where too much is waiting. */
+    /** Queues a datagram for the next {@link #flush}. Drops it and returns false if the outbound buffer is full. */
     boolean send(InetSocketAddress to, byte[] bytes) {
         if (!channel.isWritable()) {
             return false;
@@ -100,10 +100,10 @@ final class DatagramPort {
             }
         }
 
-        /** Such as the note that nobody listens where a datagram went: what is dead is found out by probes. */
+        /** Errors such as ICMP port unreachable are only logged; detecting failures is left to the probes. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("datagram socket: {}", cause.toString());
+            log.debug("gossip socket error: {}", cause.toString());
         }
     }
 }

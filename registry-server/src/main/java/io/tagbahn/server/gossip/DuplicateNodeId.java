@@ -3,12 +3,12 @@ package io.tagbahn.server.gossip;
 
 import io.tagbahn.model.HostPort;
 
-/** Another live node has the id of this one. */
+/** Thrown if another live node has this node's id. */
 public final class DuplicateNodeId extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     DuplicateNodeId(String id, HostPort holder) {
-        super("a live node with the id " + id + " is at " + holder);
+        super("node id " + id + " is already in use by a live node at " + holder);
     }
 }

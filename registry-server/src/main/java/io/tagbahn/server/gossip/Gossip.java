@@ -38,10 +38,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's membership in its cluster: a membership machine with the thread that owns it, its sockets and its memory.
+ * Runs cluster membership for a node: the SWIM state machine with its thread, sockets and persisted state.
  *
- * <p>What has changed is told on a thread of its own, so that whoever listens can't hold up the machine, which would
- * take that for a pause of the whole process.
+ * <p>Listeners run on a separate thread. A slow listener would otherwise delay the machine, which would mistake that
+ * for a pause of the whole process.
  */
 public final class Gossip implements Membership {
 
@@ -95,12 +95,12 @@ public final class Gossip implements Membership {
     }
 
     /**
-     * Opens the socket and begins to look for the others.
+     * Binds the socket and starts joining the cluster.
      *
-     * @param seal for datagrams
-     * @param self this node; its address for members is where {@code terms} has it listen
-     * @param evicted run where another live node takes over the id of this one
-     * @throws UncheckedIOException where the port can't be had
+     * @param seal encrypts and decrypts datagrams
+     * @param self this node; its peer address must reach the bind address in {@code terms}
+     * @param evicted run if another live node takes over this node's id
+     * @throws UncheckedIOException if the port cannot be bound
      */
     public static Gossip start(
             MembershipConfig terms,
@@ -117,7 +117,7 @@ public final class Gossip implements Membership {
         return gossip;
     }
 
-    /** What the machine's driver tells. */
+    /** Forwards the driver's events to the listeners. */
     private final class Heard implements MachineDriver.Listener {
 
         private final Runnable evicted;
@@ -139,7 +139,7 @@ public final class Gossip implements Membership {
 
         @Override
         public void evicted(HostPort holder) {
-            log.error("another node at {} has the id {} of this one, which takes part no longer", holder, id);
+            log.error("another node at {} has taken over the node id {}; this node has left the cluster", holder, id);
             later(evicted);
         }
     }
@@ -159,20 +159,20 @@ public final class Gossip implements Membership {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    log.error("hearing of a change of membership failed", e);
+                    log.error("membership listener failed", e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.debug("stopped: nobody is told any more");
+            log.debug("gossip has stopped; not notifying listeners");
         }
     }
 
     /**
-     * Waits until this node belongs to a cluster, if need be one of its own.
+     * Waits until this node has joined a cluster or started its own.
      *
-     * @throws DuplicateNodeId where another live node has its id
-     * @throws Unauthorized where the cluster has {@linkplain #refused refused} it
-     * @throws NotReady where it takes longer
+     * @throws DuplicateNodeId if another live node has its id
+     * @throws Unauthorized if the cluster has {@linkplain #refused rejected} it
+     * @throws NotReady on timeout or interruption
      */
     public void awaitJoined(Duration longest) {
         try {
@@ -183,29 +183,31 @@ public final class Gossip implements Membership {
             }
             throw e.getCause() instanceof Unauthorized refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new NotReady("found no cluster within " + longest, Optional.empty());
+            throw new NotReady("could not join a cluster within " + longest, Optional.empty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotReady("interrupted while looking for the cluster", Optional.empty());
+            throw new NotReady("interrupted while joining the cluster", Optional.empty());
         }
     }
 
-    /** A cluster that this node was to join doesn't let it in: it must not become the first of one of its own. */
+    /** Fails the join because the cluster rejected this node, so that it does not start a cluster of its own. */
     public void refused(Unauthorized why) {
         driver.joined().completeExceptionally(why);
     }
 
     /**
-     * Takes a message that another member sent on a stream.
+     * Handles a message that another member sent on a stream.
      *
-     * @param from where members reach it
-     * @return the answer, empty where there is none
+     * @param from the sender's gossip address
+     * @return the reply; an empty array if there is none
      */
     public CompletionStage<byte[]> accept(HostPort from, byte[] message) {
         if (accepts.incrementAndGet() > MembershipConfig.ACCEPTS_MAX) {
             accepts.decrementAndGet();
             return CompletableFuture.failedFuture(new Overloaded(
-                    "too many messages of membership are waiting", Signal.TRY_ELSEWHERE, Optional.empty()));
+                    "membership message queue is full (" + MembershipConfig.ACCEPTS_MAX + ")",
+                    Signal.TRY_ELSEWHERE,
+                    Optional.empty()));
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         try {
@@ -216,7 +218,7 @@ public final class Gossip implements Membership {
         return answer.whenComplete((bytes, error) -> accepts.decrementAndGet());
     }
 
-    /** What the machine has counted since its start. */
+    /** Returns a snapshot of the machine's counters. */
     public CompletionStage<Map<SwimCounter, Long>> counts() {
         CompletableFuture<Map<SwimCounter, Long>> counts = new CompletableFuture<>();
         loop.execute(() -> counts.complete(driver.counts()));
@@ -245,7 +247,7 @@ public final class Gossip implements Membership {
         try {
             loop.execute(() -> driver.announce(Roster.metadata(stage)));
         } catch (RejectedExecutionException e) {
-            log.debug("stopped: nobody hears of {}", stage);
+            log.debug("gossip has stopped; not announcing stage {}", stage);
         }
     }
 
@@ -254,27 +256,27 @@ public final class Gossip implements Membership {
         try {
             loop.execute(() -> driver.lost(member));
         } catch (RejectedExecutionException e) {
-            log.debug("stopped: nobody looks after {}", member);
+            log.debug("gossip has stopped; not probing {}", member);
         }
     }
 
-    /** Tells the others that this node leaves, waits for the news to spread, and {@linkplain #stop stops}. */
+    /** Announces that this node is leaving, waits for the gossip to spread, and {@linkplain #stop stops}. */
     @Override
     public void close() {
         try {
             loop.execute(driver::leave);
             driver.left().get(MembershipConfig.LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.debug("stopped before");
+            log.debug("gossip has already stopped");
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the others may not have heard that this node has left: {}", e.toString());
+            log.warn("other members may not know that this node has left: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         stop();
     }
 
-    /** Closes the socket and ends the threads; without {@link #close} the others take it for a crash. */
+    /** Closes the socket and stops the threads. Without {@link #close}, the other members see a crash. */
     public void stop() {
         synchronized (listeners) {
             if (stopped) {
@@ -282,7 +284,8 @@ public final class Gossip implements Membership {
             }
             stopped = true;
         }
-        // Not left to the end of the loop: a socket that goes with its loop may stay bound until it is collected.
+        // Close the socket explicitly. If it is left to the loop's shutdown, it may stay bound until it is garbage
+        // collected.
         driver.closePort();
         endThreads();
     }

@@ -15,13 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses behind members' host names, looked up beside the thread that asks, and again after a while.
+ * A non-blocking DNS cache for the host names of members. Names are resolved in the background and refreshed when
+ * stale.
  *
- * <p>Used by one thread; until a name is found, there is no address, and a datagram to it is lost.
+ * <p>Confined to one thread. Datagrams to a name that is not resolved yet are dropped, so gossip addresses should be IP
+ * addresses.
  */
 final class HostAddresses {
 
-    /** Names remembered; past it all are looked up anew. */
+    /** Most cached names; beyond it the cache is cleared. */
     private static final int NAMES_MAX = 10_000;
 
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -35,8 +37,10 @@ final class HostAddresses {
     private record Found(@Nullable InetAddress address, long askedNanos) {}
 
     /**
-     * @param lookups where names are looked up; may block
-     * @param owner the thread that asks
+     * Creates an empty cache.
+     *
+     * @param lookups runs the blocking lookups
+     * @param owner the thread that uses the cache
      */
     HostAddresses(Executor lookups, Executor owner) {
         this.lookups = lookups;
@@ -66,7 +70,7 @@ final class HostAddresses {
             InetAddress address = InetAddress.getByName(name);
             owner.execute(() -> byName.computeIfPresent(name, (same, found) -> new Found(address, found.askedNanos())));
         } catch (UnknownHostException e) {
-            log.debug("no address for {}", name);
+            log.debug("cannot resolve {}", name);
         }
     }
 }

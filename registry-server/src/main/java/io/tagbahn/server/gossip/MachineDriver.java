@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What carries out the effects of a membership machine; all of it happens on one event loop. */
+/** Feeds a {@link SwimMachine} with input and executes its effects. Confined to one event loop. */
 final class MachineDriver {
 
-    /** What is told, on the loop. */
+    /** Receives membership events on the event loop. */
     interface Listener {
         void changed(List<MemberView> members);
 
@@ -67,7 +67,7 @@ final class MachineDriver {
     private boolean peersKept;
     private long keptIncarnation;
 
-    /** Incarnations kept at once: the disk is asked once for so many. */
+    /** Incarnations reserved per disk write, so that most refutations need none. */
     private static final long INCARNATIONS_AHEAD = 16;
 
     MachineDriver(
@@ -108,17 +108,16 @@ final class MachineDriver {
         loop.execute(() -> carryOut(machine.start(ticker.getAsLong()), null));
     }
 
-    /** Completes when this node belongs to a cluster, or fails with {@link DuplicateNodeId}. */
+    /** Completes when this node has joined a cluster, or fails with {@link DuplicateNodeId}. */
     CompletableFuture<Void> joined() {
         return joined;
     }
 
-    /** Completes when the others know that this node leaves. */
+    /** Completes when this node's leave has been gossiped. */
     CompletableFuture<Void> left() {
         return left;
     }
 
-    /** Closes the socket. */
     void closePort() {
         port.close();
     }
@@ -137,7 +136,7 @@ final class MachineDriver {
         tell();
     }
 
-    /** A connection to a member was lost: it is probed out of turn. */
+    /** Probes a member immediately after its connection was lost. */
     void lost(String member) {
         carryOut(machine.linkLost(member, ticker.getAsLong()), null);
     }
@@ -145,7 +144,7 @@ final class MachineDriver {
     void leave() {
         carryOut(machine.leaveCluster(ticker.getAsLong()), null);
         if (evicted) {
-            left.complete(null); // it is no member, so there is nothing to tell
+            left.complete(null); // an evicted node has no leave to announce
         }
     }
 
@@ -176,7 +175,7 @@ final class MachineDriver {
         try {
             tick = loop.schedule(this::tick, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.debug("stopped: no more ticks");
+            log.debug("gossip has stopped; not scheduling a tick");
         }
     }
 
@@ -208,7 +207,8 @@ final class MachineDriver {
                     .map(member -> member.record().gossip())
                     .toList();
             if (!others.isEmpty()) {
-                // The machine keeps them now and then; one that ends before that should find its way back as well.
+                // The machine persists peers only periodically. A node that exits before then must also be able to
+                // rejoin.
                 peersKept = true;
                 besides.execute(() -> memory.keepPeers(others));
             }
@@ -216,7 +216,7 @@ final class MachineDriver {
         listener.changed(members);
     }
 
-    /** @return whether the list of members has changed */
+    /** Executes one effect and returns whether the member list has changed. */
     private boolean carryOut(Effect effect) {
         if (effect instanceof Effect.OpenStream stream) {
             open(stream);
@@ -260,7 +260,7 @@ final class MachineDriver {
                     "member {} at {} {}",
                     id,
                     address,
-                    alone ? "is the first of its cluster" : "belongs to a cluster of " + machine.liveMembers());
+                    alone ? "started a new cluster" : "joined a cluster of " + machine.liveMembers());
             tell();
             joined.complete(null);
         }
@@ -284,14 +284,14 @@ final class MachineDriver {
                     try {
                         loop.execute(() -> ended(stream.stream(), reply, error));
                     } catch (RejectedExecutionException e) {
-                        log.debug("stopped: an answer from {} comes too late", stream.to());
+                        log.debug("gossip has stopped; dropping a reply from {}", stream.to());
                     }
                 });
     }
 
     private void ended(long stream, byte @Nullable [] reply, @Nullable Throwable error) {
         if (!open.containsKey(stream)) {
-            return; // the machine has given it up
+            return; // the machine has already closed the stream
         }
         if (error != null || reply == null || reply.length == 0) {
             failed(stream, isRefusal(error) ? StreamFailure.REFUSED : StreamFailure.OTHER);
@@ -306,7 +306,7 @@ final class MachineDriver {
         carryOut(machine.failed(stream, why, ticker.getAsLong()), null);
     }
 
-    /** Of the type itself: a connection that is not made in time is one of its subtypes. */
+    /** Matches the exact class, because a connect timeout is a subclass of {@link ConnectException}. */
     private static boolean isRefusal(@Nullable Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause.getClass() == ConnectException.class) {
@@ -318,7 +318,7 @@ final class MachineDriver {
 
     private static void noteLost(HostPort to, @Nullable Throwable error) {
         if (error != null) {
-            log.debug("could not tell {} what it lacked: {}", to, error.toString());
+            log.debug("cannot push membership state to {}: {}", to, error.toString());
         }
     }
 
@@ -334,7 +334,7 @@ final class MachineDriver {
                     carryOut(machine.seedsResolved(error == null ? found : List.of(), ticker.getAsLong()), null);
                 });
             } catch (RejectedExecutionException e) {
-                log.debug("stopped: seeds come too late");
+                log.debug("gossip has stopped; dropping resolved seeds");
             }
         });
     }

@@ -7,29 +7,29 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a node takes part in membership.
+ * A node's membership settings.
  *
- * @param swim settings of the machine
- * @param bind where datagrams are received
- * @param seeds public addresses of nodes, {@code HOST:PORT}
+ * @param swim settings of the SWIM state machine
+ * @param bind the address on which datagrams are received
+ * @param seeds public addresses of seed nodes, as {@code HOST:PORT}
  */
 public record MembershipConfig(SwimConfig swim, InetSocketAddress bind, List<String> seeds) {
 
-    /** Streams opened and not yet closed; further ones fail. */
+    /** Most open outbound streams; further ones fail. */
     static final int STREAMS_MAX = 256;
 
-    /** Messages of others waiting for their answer; further ones are refused. */
+    /** Most inbound stream messages awaiting a reply; further ones are rejected. */
     static final int ACCEPTS_MAX = 256;
 
-    /** Bytes of datagrams that wait to be sent; more are dropped, as a network would. */
+    /** Most bytes of datagrams queued for sending; further datagrams are dropped. */
     static final int OUTBOUND_BYTES_MAX = 4 << 20;
 
-    /** Room for a burst of datagrams while the thread is busy. */
+    /** Socket receive buffer, which absorbs bursts while the thread is busy. */
     static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
     static final Duration STREAM_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How long the news of leaving may take to spread. */
+    /** Longest wait for a leave to be gossiped. */
     static final Duration LEAVE_MAX = Duration.ofSeconds(4);
 
     static final Duration STOP_MAX = Duration.ofSeconds(2);

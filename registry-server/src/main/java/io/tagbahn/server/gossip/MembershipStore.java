@@ -4,16 +4,16 @@ package io.tagbahn.server.gossip;
 import io.tagbahn.model.HostPort;
 import java.util.List;
 
-/** What a member has to know again after a restart. */
+/** Persists the membership state that must survive a restart. */
 public interface MembershipStore {
 
-    /** An incarnation that no earlier run has gone above; 0 at the first start. */
+    /** Returns an upper bound on the incarnations of all earlier runs; 0 on the first start. */
     long incarnation();
 
-    /** Returns when it is kept. */
+    /** Persists the incarnation and returns once it is written. */
     void keepIncarnation(long incarnation);
 
-    /** Where other members were last reached. */
+    /** Returns the last known gossip addresses of other members. */
     List<HostPort> peers();
 
     void keepPeers(List<HostPort> peers);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The members as they were last seen, for any thread to read, and what this node says of itself. */
+/** The latest member list and this node's own stage. Thread-safe. */
 public final class Roster {
 
     private static final String STAGE = "stage";
@@ -33,7 +33,7 @@ public final class Roster {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
-    /** What a stage looks like among what a node says of itself. */
+    /** Encodes a stage as gossip metadata. */
     public static Map<String, String> metadata(NodeStage stage) {
         return Map.of(STAGE, word(stage));
     }
@@ -66,7 +66,7 @@ public final class Roster {
         members = List.copyOf(seen);
     }
 
-    /** One that says nothing that we know is not asked for data. */
+    /** A member with a missing or unknown stage counts as joining, so it is not asked for data. */
     private static NodeStage stage(Map<String, String> metadata) {
         return STAGES.getOrDefault(metadata.getOrDefault(STAGE, ""), NodeStage.JOINING);
     }

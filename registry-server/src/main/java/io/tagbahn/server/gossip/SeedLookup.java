@@ -5,15 +5,15 @@ import io.tagbahn.model.HostPort;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The way from the public addresses of nodes to those for members. */
+/** Resolves the public addresses of seeds to their gossip addresses. */
 @FunctionalInterface
 public interface SeedLookup {
 
     /**
-     * Asks all seeds.
+     * Queries all seeds.
      *
-     * @param seeds public addresses, {@code HOST:PORT}
-     * @return the addresses for members of those that answered; doesn't fail
+     * @param seeds public addresses, as {@code HOST:PORT}
+     * @return the gossip addresses of the seeds that responded; never fails
      */
     CompletionStage<List<HostPort>> find(List<String> seeds);
 }

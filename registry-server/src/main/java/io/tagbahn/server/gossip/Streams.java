@@ -5,15 +5,15 @@ import io.tagbahn.model.HostPort;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The way to another member for messages that need an answer, or are too large for a datagram. */
+/** The stream transport for membership messages that need a reply or are too large for a datagram. */
 public interface Streams {
 
     /**
-     * Sends one message on a connection of its own.
+     * Sends one message on a new connection.
      *
-     * @param to where members reach it
-     * @return the answer, empty where there is none; fails with a {@link java.net.ConnectException} among the causes
-     *     where nobody listens there, within the timeout in any case
+     * @param to the receiver's gossip address
+     * @return the reply, or an empty array if there is none. Always completes within the timeout. If the connection is
+     *     refused, it fails with a {@link java.net.ConnectException} in the cause chain
      */
     CompletionStage<byte[]> exchange(HostPort to, byte[] message, Duration timeout);
 }

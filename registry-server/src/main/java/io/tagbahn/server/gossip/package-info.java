@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What drives the membership machine: a thread, sockets, a memory across restarts. */
+/** Drives the SWIM state machine with a thread, sockets and state that persists across restarts. */
 @NullMarked
 package io.tagbahn.server.gossip;
 

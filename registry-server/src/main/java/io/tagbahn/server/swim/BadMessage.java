@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** Bytes that are no message of ours; it stays inside the codec. */
+/** Signals a malformed message. Never escapes the codecs. */
 final class BadMessage extends Exception {
 
     BadMessage(String reason) {
-        // No stack trace: whoever sends such bytes should not make us work for it.
+        // No stack trace, so that malformed input is cheap to reject.
         super(reason, null, false, false);
     }
 }

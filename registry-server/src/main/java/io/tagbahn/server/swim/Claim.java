@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** Something said about a member; of two claims about one member the newer supersedes the older. */
+/** A gossiped update about one member. Of two claims about the same member, the newer supersedes the older. */
 sealed interface Claim extends Message {
 
-    /** Id of the member that it is about. */
+    /** Returns the id of the member that the claim is about. */
     String subject();
 
-    /** The subject's incarnation that it is about. */
+    /** Returns the subject's incarnation number to which the claim applies. */
     long incarnation();
 
-    /** The subject is alive; only the subject says this first, and only the subject raises its incarnation. */
+    /** The subject is alive. Only the subject originates this claim or raises its incarnation. */
     record Alive(NodeRecord node, long incarnation) implements Claim {
         @Override
         public String subject() {
@@ -21,9 +21,9 @@ sealed interface Claim extends Message {
     /** The accuser could not reach the subject. */
     record Suspect(String subject, long incarnation, String accuser, Evidence evidence) implements Claim {}
 
-    /** The accuser waited long enough for the subject to refute. */
+    /** The accuser's suspicion timed out without a refutation. */
     record Dead(String subject, long incarnation, String accuser) implements Claim {}
 
-    /** The subject leaves in order; only the subject says this first. */
+    /** The subject is leaving gracefully. Only the subject originates this claim. */
     record Left(String subject, long incarnation) implements Claim {}
 }

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The counts of one machine. */
+/** The counters of one {@link SwimMachine}. */
 final class Counters {
 
     private final Map<SwimCounter, long[]> counts = new EnumMap<>(SwimCounter.class);

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The asking of members whether they have held this node dead, where somebody says so.
+ * Verifies a report that this node was declared dead, by asking members over a stream.
  *
- * <p>That one was held dead, and so left out for a while, costs much to make good, and a datagram that says so may be
- * forged. What a member says of itself counts, on a stream that was opened to where it is known to be.
+ * <p>A node that was declared dead has missed writes and must repeat state transfer, which is expensive, and a datagram
+ * can be forged. So a report counts only if a member confirms it first-hand, on a stream that this node opened to the
+ * member's known address.
  */
 final class DeathVerification {
 
-    /** Members that wait to be asked. */
+    /** Most members with a pending query. */
     private static final int WAITING_MAX = 16;
 
     private static final int CONCURRENT_MAX = 4;
     private static final int FAILURES_MAX = 6;
 
-    /** The least time between two questions to one member. */
+    /** Minimum interval between two queries to one member. */
     private static final Duration APART = Duration.ofMillis(250);
 
     private final LocalMember self;
@@ -34,11 +35,11 @@ final class DeathVerification {
     private final Map<String, Question> questions = new LinkedHashMap<>();
 
     private static final class Question {
-        /** Whether there is something to ask. */
+        /** Whether a query must be sent. */
         boolean due = true;
-        /** 0 where it isn't being asked. */
+        /** The stream of the query in flight; 0 if there is none. */
         long stream;
-        /** When the answer has to be there, or the next question may be asked. */
+        /** The deadline of the query in flight, or else the earliest time for the next one. */
         long atNanos;
 
         int failures;
@@ -52,7 +53,7 @@ final class DeathVerification {
         this.outbox = outbox;
     }
 
-    /** Has a member asked; those that this node doesn't hold alive are not. */
+    /** Schedules a query to a member, unless this node does not consider it live. */
     void ask(String member) {
         if (table.get(member).filter(MemberEntry::live).isEmpty()) {
             return;
@@ -105,12 +106,15 @@ final class DeathVerification {
         question.atNanos = nowNanos + timeoutNanos;
     }
 
-    /** Whether the stream is one of ours. */
+    /** Returns whether the stream belongs to a verification. */
     boolean isAsked(long stream) {
         return stream != 0 && questions.values().stream().anyMatch(question -> question.stream == stream);
     }
 
-    /** Up to which incarnation the member says that it has held this node dead; empty where it never has. */
+    /**
+     * Handles a reply and returns the highest incarnation at which the member declared this node dead; empty if it
+     * never did.
+     */
     OptionalLong answered(long stream, StreamMessage reply, long nowNanos) {
         outbox.add(new Effect.CloseStream(stream));
         if (!(reply instanceof StreamMessage.DeathAnswer answer)) {
@@ -127,7 +131,7 @@ final class DeathVerification {
         return answer.incarnation();
     }
 
-    /** Whether the stream was one of ours. */
+    /** Handles a failed stream and returns whether it belonged to a verification. */
     boolean failed(long stream, long nowNanos) {
         for (Question question : questions.values()) {
             if (stream != 0 && question.stream == stream) {

@@ -6,60 +6,69 @@ import io.tagbahn.model.MemberState;
 import java.util.List;
 import java.util.Optional;
 
-/** Something that the driver of a {@link SwimMachine} has to do, in the order given. */
-// The arrays are handed over: neither side touches one again, nor compares effects.
+/** An action that the driver of a {@link SwimMachine} must execute. Effects must be executed in order. */
+// Ownership of the arrays passes to the driver. They are never modified, and effects are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public sealed interface Effect {
 
-    /** Send a datagram; whether it arrives is not reported. */
+    /** Send a datagram, best effort. */
     record Send(HostPort to, byte[] datagram) implements Effect {}
 
     /**
-     * Open a stream, send one message, and report its reply to {@link SwimMachine#answered} or, once, its failure to
+     * Open a stream and send one message. Report the reply to {@link SwimMachine#answered}, or a failure (once) to
      * {@link SwimMachine#failed}.
      */
     record OpenStream(long stream, HostPort to, byte[] message) implements Effect {}
 
-    /** Send a last message on a stream that was answered, then close it; no reply is expected. */
+    /** Send a final message on a stream that has replied, then close it. No reply is expected. */
     record PushStream(long stream, byte[] message) implements Effect {}
 
-    /** Close a stream; there is nothing more to say, or it took too long. */
+    /** Close a stream that has finished or timed out. */
     record CloseStream(long stream) implements Effect {}
 
-    /** Answer the message that {@link SwimMachine#accept} was called with, on its stream. */
+    /** Reply to the message passed to {@link SwimMachine#accept}, on the same stream. */
     record Reply(byte[] message) implements Effect {}
 
-    /** Look up the seeds' addresses for members and report them to {@link SwimMachine#seedsResolved}. */
+    /** Resolve the seeds to gossip addresses and report them to {@link SwimMachine#seedsResolved}. */
     record ResolveSeeds(List<String> seeds) implements Effect {}
 
-    /** Keep this incarnation on disk before any later effect is carried out; a restart begins one above it. */
+    /** Persist this incarnation before executing any later effect. A restart must begin above it. */
     record PersistIncarnation(long incarnation) implements Effect {}
 
-    /** Keep these members' addresses on disk, in place of earlier ones; a restart asks them besides the seeds. */
+    /**
+     * Persist these member addresses, replacing earlier ones. After a restart they are contacted along with the seeds.
+     */
     record PersistPeers(List<HostPort> peers) implements Effect {}
 
     /**
-     * A member changed; {@code before} is empty where it is new.
+     * A member changed.
      *
-     * @param restarted whether another run of the same id took the place of the one known
+     * @param before its previous state; empty for a new member
+     * @param restarted whether a new process with the same id replaced the known one
      */
     record Changed(Optional<MemberState> before, MemberView after, boolean restarted) implements Effect {}
 
-    /** A dead or departed member left the list of members. */
+    /** A dead or departed member was removed from the member list. */
     record Forgotten(String id) implements Effect {}
 
-    /** This node belongs to a cluster now; {@code alone} where it reached nobody and takes itself for the first. */
+    /**
+     * This node has joined a cluster.
+     *
+     * @param alone true if it reached no other node and started a new cluster
+     */
     record Joined(boolean alone) implements Effect {}
 
-    /** Others have held this node dead, and left it out meanwhile; it denies that. */
+    /** Other members declared this node dead and excluded it for a time. This node refutes the claim. */
     record TakenForDead() implements Effect {}
 
-    /** The news of leaving is spread; sockets may close. */
+    /** This node's leave has been gossiped; the sockets may be closed. */
     record LeaveSpread() implements Effect {}
 
     /**
-     * A live member elsewhere holds this node's id. Where this node has {@code steppedDown} it takes part no longer;
-     * else it goes on asking to join, which will work when the holder is gone.
+     * A live member at another address has this node's id.
+     *
+     * @param steppedDown true if this node has stopped participating; otherwise it keeps trying to join, which succeeds
+     *     once the holder is gone
      */
     record IdentityTaken(HostPort holder, boolean steppedDown) implements Effect {}
 }

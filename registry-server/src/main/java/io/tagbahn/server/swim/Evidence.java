@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** What an accusation rests on. */
+/** The evidence for a suspicion. */
 enum Evidence {
-    /** No answer came: the member, its host, the network or the accuser may be at fault. */
+    /** No response. The member, its host, the network or the accuser may be at fault. */
     SILENT,
-    /** Moreover its host refused a stream, so that the process has most likely ended. */
+    /**
+     * No response, and the host refused a connection, so the process has most likely exited. A firewall that rejects
+     * connections has the same effect.
+     */
     REFUSED
 }

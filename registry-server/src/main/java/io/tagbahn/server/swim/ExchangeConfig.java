@@ -4,19 +4,23 @@ package io.tagbahn.server.swim;
 import java.time.Duration;
 
 /**
- * How whole states are compared over streams, which mends what gossip missed.
+ * Settings of push-pull, the full state exchange over streams that repairs what gossip missed.
  *
- * @param interval time between exchanges that this member begins
- * @param concurrentMax most exchanges begun by this member under way at once
- * @param wishesMax most addresses waiting for their turn
- * @param timeout after which an exchange has failed
+ * @param interval time between the exchanges that this member starts
+ * @param concurrentMax most concurrent exchanges started by this member
+ * @param wishesMax most addresses queued for an exchange
+ * @param timeout time after which an exchange fails
  */
 public record ExchangeConfig(Duration interval, int concurrentMax, int wishesMax, Duration timeout) {
 
     public static final ExchangeConfig DEFAULTS =
             new ExchangeConfig(Duration.ofSeconds(15), 2, 32, Duration.ofSeconds(3));
 
-    /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a value is out of range
+     */
     public ExchangeConfig {
         Validation.range("exchange.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
         Validation.range("exchange.concurrentMax", concurrentMax, 1, 64);

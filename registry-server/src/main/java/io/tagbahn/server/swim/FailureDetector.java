@@ -11,8 +11,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes of other members, one each interval in a shuffled order, so that each is probed once a round; besides those,
- * probes out of turn. A probe goes directly first, then through others and over a stream at once.
+ * The SWIM failure detector. Probes one member per interval in shuffled round-robin order, plus any members queued for
+ * an immediate probe.
+ *
+ * <p>A probe starts with a direct ping. If that times out, indirect pings through other members and a ping over a
+ * stream follow in parallel.
  */
 final class FailureDetector {
 
@@ -34,7 +37,7 @@ final class FailureDetector {
             this.untilNanos = untilNanos;
         }
 
-        /** Whether all that were asked have answered that there is no answer. */
+        /** Returns whether the stream probe has failed and every helper has sent a nack. */
         boolean hopeless() {
             return streamFailed && nacksMissing == 0;
         }
@@ -83,7 +86,7 @@ final class FailureDetector {
         nextNanos = nowNanos + random.nextLong(config.interval().toNanos());
     }
 
-    /** Drops all probes without a verdict: their answers may have come while this process was stopped. */
+    /** Cancels all probes without a result, because their acks may have arrived while this process was paused. */
     void abandon(long nowNanos) {
         byStream.keySet().forEach(stream -> outbox.add(new Effect.CloseStream(stream)));
         byStream.clear();
@@ -91,7 +94,7 @@ final class FailureDetector {
         nextNanos = Math.min(nextNanos, nowNanos);
     }
 
-    /** Goes on with the probes; returns the members whose probes failed. */
+    /** Advances the probes and returns those that failed. */
     List<FailedProbe> tick(long nowNanos) {
         List<FailedProbe> failed = advance(nowNanos);
         while (wishes.wantsProbe() && probes.size() < config.concurrentMax()) {
@@ -125,7 +128,8 @@ final class FailureDetector {
                     outbox.add(new Effect.CloseStream(probe.stream));
                 }
                 counters.increment(SwimCounter.PROBES_FAILED);
-                // With all helpers' word that the target is silent, the fault is hardly ours.
+                // Lifeguard: only missing nacks count against local health. If all helpers sent one, the fault is not
+                // here.
                 health.worse(probe.nacksMissing);
                 failed.add(new FailedProbe(probe.target, probe.evidence));
             }
@@ -162,7 +166,7 @@ final class FailureDetector {
         probes.put(probe.seq, probe);
         Message.Ping ping = new Message.Ping(probe.seq, target.id());
         if (target.suspicion != null) {
-            // The suspect is told first, so that it can refute soonest.
+            // Lifeguard's buddy system: notify the suspect directly, so that it can refute at once.
             outbox.send(target.address(), ping, target.claim(self.id()));
         } else {
             outbox.send(target.address(), ping);
@@ -181,7 +185,7 @@ final class FailureDetector {
         for (MemberEntry helper : helpers) {
             outbox.send(helper.address(), new Message.PingReq(probe.seq, target.id(), target.address()));
         }
-        // With nobody to ask, the fault may be ours.
+        // Without helpers, this node may be the one at fault.
         probe.nacksMissing = helpers.isEmpty() ? 1 : helpers.size();
         probe.stream =
                 outbox.open(target.address(), new StreamMessage.StreamPing(swim.cluster(), self.id(), target.id()));
@@ -202,7 +206,7 @@ final class FailureDetector {
         }
     }
 
-    /** Whether the stream is one of ours. */
+    /** Handles a reply and returns whether the stream belongs to a probe. */
     boolean answered(long stream, StreamMessage reply) {
         Probe probe = byStream.get(stream);
         if (probe == null) {
@@ -214,7 +218,7 @@ final class FailureDetector {
         return true;
     }
 
-    /** Whether the stream was one of ours. */
+    /** Handles a failed stream and returns whether it belonged to a probe. */
     boolean failed(long stream, StreamFailure why) {
         Probe probe = byStream.remove(stream);
         if (probe == null) {

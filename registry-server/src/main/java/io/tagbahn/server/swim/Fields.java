@@ -10,12 +10,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbered fields of one message, each a number or bytes; those of unknown numbers are read over, so that a newer
- * member may say more than an older one understands.
+ * The tagged fields of one message, each a varint or a byte string. Unknown tags are skipped, so that newer versions
+ * can add fields.
  */
 final class Fields {
 
-    /** A tag is one byte: the number, and a bit that tells bytes from numbers. Numbers from here on are unknown. */
+    /**
+     * A field header is one byte: the tag, and a low bit that is set for byte strings. Tags from this value up are
+     * unknown.
+     */
     private static final int TAGS = 16;
 
     private static final int FIELDS_MAX = 256;
@@ -28,8 +31,10 @@ final class Fields {
     private Fields() {}
 
     /**
-     * @param repeatable number of the one field that may occur more than once
-     * @param repeatedMax how often
+     * Reads all fields.
+     *
+     * @param repeatable the tag of the one field that may be repeated
+     * @param repeatedMax most occurrences of that field
      */
     static Fields read(WireReader in, int repeatable, int repeatedMax) throws BadMessage {
         Fields fields = new Fields();
@@ -39,7 +44,7 @@ final class Fields {
             boolean isPart = (octet & 1) == 1;
             if (isPart && tag == repeatable) {
                 if (fields.repeated.size() == repeatedMax) {
-                    throw new BadMessage("field " + tag + " more than " + repeatedMax + " times");
+                    throw new BadMessage("field " + tag + " occurs more than " + repeatedMax + " times");
                 }
                 fields.repeated.add(in.slice());
                 continue;
@@ -71,7 +76,7 @@ final class Fields {
         return repeated;
     }
 
-    /** Whether there is a number. */
+    /** Returns whether the varint field is present. */
     boolean has(int tag) {
         return numbered[tag];
     }
@@ -98,7 +103,7 @@ final class Fields {
     long incarnation(int tag) throws BadMessage {
         long value = number(tag);
         if (value > CodecLimits.INCARNATION_MAX) {
-            throw new BadMessage("incarnation " + value);
+            throw new BadMessage("incarnation is too large: " + value);
         }
         return value;
     }
@@ -127,7 +132,7 @@ final class Fields {
         return part == null ? Optional.empty() : Optional.of(part.restAsText(bytesMax));
     }
 
-    /** Kind of host (4, 6, or 0 for a name), port, host. */
+    /** Reads an address: the host kind (4, 6, or 0 for a name), the port and the host. */
     HostPort address(int tag) throws BadMessage {
         WireReader in = part(tag);
         int kind = in.octet();
@@ -137,7 +142,7 @@ final class Fields {
         }
         byte[] bytes = in.rest();
         if ((kind != 4 || bytes.length != 4) && (kind != 6 || bytes.length != 16)) {
-            throw new BadMessage("address of kind " + kind + " and " + bytes.length + " bytes");
+            throw new BadMessage("invalid address of kind " + kind + " with " + bytes.length + " bytes");
         }
         return new HostPort(Host.ofAddress(bytes), port);
     }

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Claims waiting to be told: one for each member, the newest; those told least often go first, and among them the
- * latest.
+ * The transmit-limited broadcast queue. It has the newest claim about each member; claims with the fewest transmissions
+ * go first, and among those the most recent.
  */
 final class GossipQueue {
 
-    // Never compared by value: the order alone tells items apart.
+    // Items are never compared by value; their order number identifies them.
     @SuppressWarnings("ArrayRecordComponent")
     private record Item(byte[] encoded, String subject, int transmits, long order) {}
 
@@ -42,7 +42,7 @@ final class GossipQueue {
         return items.size();
     }
 
-    /** Takes up a claim in place of an earlier one about the same member. */
+    /** Queues a claim, replacing any earlier one about the same member. */
     void put(Claim claim) {
         drop(claim.subject());
         add(new Item(PacketCodec.encode(claim), claim.subject(), 0, nextOrder++));
@@ -59,13 +59,16 @@ final class GossipQueue {
         }
     }
 
-    /** How often the claim about this member was told; at least {@code transmitsMax} where none is waiting. */
+    /** Returns how often the claim about this member was sent, or {@code transmitsMax} if none is queued. */
     int told(String subject, int transmitsMax) {
         Item item = bySubject.get(subject);
         return item == null ? transmitsMax : item.transmits();
     }
 
-    /** Encoded claims that fit into so many bytes; each is told once more, and leaves after {@code transmitsMax}. */
+    /**
+     * Returns encoded claims that fit into {@code bytes} and counts one transmission for each. A claim leaves the queue
+     * after {@code transmitsMax} transmissions.
+     */
     List<byte[]> take(int bytes, int transmitsMax) {
         List<Item> taken = new ArrayList<>();
         int rest = bytes;
@@ -75,7 +78,7 @@ final class GossipQueue {
                 taken.add(item);
                 rest -= item.encoded().length;
             } else if (++misfits == MISFITS_MAX) {
-                break; // Looking on would cost more than the room is worth.
+                break; // Searching further costs more than the remaining space is worth.
             }
         }
         List<byte[]> encoded = new ArrayList<>(taken.size());

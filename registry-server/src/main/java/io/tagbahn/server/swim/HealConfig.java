@@ -4,14 +4,15 @@ package io.tagbahn.server.swim;
 import java.time.Duration;
 
 /**
- * How halves of a parted cluster find each other again, and when the dead are forgotten.
+ * Settings of partition healing and of the retention of dead members.
  *
- * @param interval time between rounds in which the dead are asked whether they live
- * @param probes dead members asked in a round, in turn
- * @param seedInterval time between looks at the seeds; a member that is alone looks six times as often
- * @param shown how long the dead and the departed stay in the list of members
- * @param remembered how long they are remembered, so that old gossip can't revive them and the dead are asked again
- * @param rememberedMax most of them remembered; the oldest is forgotten first
+ * @param interval time between rounds that probe dead members
+ * @param probes dead members probed per round, in rotation
+ * @param seedInterval time between seed lookups; a member that is alone looks them up six times as often
+ * @param shown how long dead and departed members stay in the member list
+ * @param remembered how long they are remembered, so that stale gossip cannot revive them and dead ones are still
+ *     probed
+ * @param rememberedMax most remembered members; the oldest is evicted first
  */
 public record HealConfig(
         Duration interval, int probes, Duration seedInterval, Duration shown, Duration remembered, int rememberedMax) {
@@ -19,7 +20,11 @@ public record HealConfig(
     public static final HealConfig DEFAULTS = new HealConfig(
             Duration.ofSeconds(3), 4, Duration.ofSeconds(30), Duration.ofMinutes(10), Duration.ofHours(24), 4_096);
 
-    /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a value is out of range
+     */
     public HealConfig {
         Validation.range("heal.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
         Validation.range("heal.probes", probes, 0, 64);
@@ -29,7 +34,7 @@ public record HealConfig(
         Validation.range("heal.rememberedMax", rememberedMax, 0, 1_000_000);
     }
 
-    /** With another time in the list; what is listed is remembered as well. */
+    /** Returns a copy with another {@code shown}, raising {@code remembered} to it if necessary. */
     HealConfig withShown(Duration newShown) {
         return new HealConfig(
                 interval,

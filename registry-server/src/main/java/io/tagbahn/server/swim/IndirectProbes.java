@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Pings sent in the stead of other members, and what came of them. */
+/** Relays pings for other members (SWIM's ping-req) and sends back an ack or a Lifeguard nack. */
 final class IndirectProbes {
 
     private static final int RELAYS_MAX = 1_024;
@@ -18,7 +18,7 @@ final class IndirectProbes {
     private final long timeoutNanos;
     private final Outbox outbox;
     private final RandomGenerator random;
-    /** In the order of their time-outs, which are all of one length. */
+    /** All relays have the same timeout, so insertion order is deadline order. */
     private final Map<Long, Relay> relays = new LinkedHashMap<>();
 
     IndirectProbes(ProbeConfig config, Outbox outbox, RandomGenerator random) {

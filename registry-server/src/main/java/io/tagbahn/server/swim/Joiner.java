@@ -13,12 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The search for the others at start: asks seeds and remembered members in turn until one answers that belongs to the
- * cluster.
+ * Joins the cluster at startup: contacts seeds and remembered members in turn until a joined member responds.
  *
- * <p>An answer of one that is joining itself says nothing of where the cluster is: two that come back together would take
- * each other for it while the others go on without them. Only where nobody else is left to ask are those that join the
- * cluster: when all of it was started at once.
+ * <p>A response from a node that is itself joining is not enough. Two nodes that restart together would take each other
+ * for the cluster and serve empty results. Joining nodes form a cluster only if no other address is left to try or
+ * {@link JoinConfig#amongJoinersAfter} has passed, as when the whole cluster starts at once.
  */
 final class Joiner {
 
@@ -94,7 +93,7 @@ final class Joiner {
         Shuffle.shuffle(candidates, random);
     }
 
-    /** One answers, or tells of itself. */
+    /** Records that a node responded or pushed its state. */
     void met(HostPort address, boolean joining) {
         if (!self.joining()) {
             return;
@@ -107,7 +106,7 @@ final class Joiner {
         goOn(address);
     }
 
-    /** There is none at that address. One that only doesn't answer is asked again. */
+    /** Records that an address refused the connection. An address that merely times out is retried instead. */
     void missed(HostPort address) {
         if (self.joining()) {
             goOn(address);
@@ -139,7 +138,10 @@ final class Joiner {
             return;
         }
         if (nowNanos >= aloneAtNanos) {
-            log.warn("member {} reached nobody within {}: goes on alone", self.id(), config.aloneAfter());
+            log.warn(
+                    "member {} reached no other node within {}; starting a new cluster",
+                    self.id(),
+                    config.aloneAfter());
             alone();
             return;
         }
@@ -149,7 +151,7 @@ final class Joiner {
         if (!seeds.isEmpty()) {
             outbox.add(new Effect.ResolveSeeds(seeds));
         }
-        // Many that start together must not come back together.
+        // Jitter keeps nodes that start together from retrying together.
         nextNanos = nowNanos + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
         pauseNanos = Math.min(2 * pauseNanos, config.retryMax().toNanos());
     }

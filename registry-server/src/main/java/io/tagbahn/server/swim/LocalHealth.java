@@ -2,8 +2,8 @@
 package io.tagbahn.server.swim;
 
 /**
- * How far this node trusts its own verdicts: 0 is full trust; at a higher score it gives the others more time and
- * probes less often (Lifeguard's local health multiplier).
+ * Lifeguard's local health multiplier. A score of 0 is healthy; at a higher score this node suspects itself of being
+ * slow, so it probes less often and waits longer for acks.
  */
 final class LocalHealth {
 

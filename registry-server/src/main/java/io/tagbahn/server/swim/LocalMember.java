@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** This node's own record, its incarnation, and how far it takes part. */
+/** This node's own record, incarnation and membership phase. */
 final class LocalMember {
 
     enum Phase {
-        /** Looks for the others. */
+        /** Searching for the cluster. */
         JOINING,
         MEMBER,
-        /** Tells the others that it goes, and still answers. */
+        /** Gossiping its leave; still responds. */
         LEAVING,
-        /** Takes part no longer. */
+        /** No longer participates. */
         STOPPED
     }
 
@@ -48,7 +48,7 @@ final class LocalMember {
         return phase == Phase.JOINING;
     }
 
-    /** Whether it belongs to the cluster, or wants to. */
+    /** Returns whether this node is joining or has joined. */
     boolean takesPart() {
         return phase == Phase.JOINING || phase == Phase.MEMBER;
     }
@@ -57,7 +57,7 @@ final class LocalMember {
         node = other;
     }
 
-    /** Goes above an incarnation that others hold; false where there is no room above it. */
+    /** Raises the incarnation above one that others know. Returns false if that is already the maximum. */
     boolean raiseAbove(long known) {
         if (known >= CodecLimits.INCARNATION_MAX) {
             return false;

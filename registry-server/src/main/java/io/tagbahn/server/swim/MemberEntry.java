@@ -5,7 +5,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
 import org.jspecify.annotations.Nullable;
 
-/** What this node knows of another member; owned by {@link MemberTable}. */
+/** This node's state for another member; owned by {@link MemberTable}. */
 final class MemberEntry {
 
     NodeRecord node;
@@ -17,13 +17,13 @@ final class MemberEntry {
     @Nullable
     Suspicion suspicion;
 
-    /** The highest incarnation at which this node has held it dead; -1 where it never has. */
+    /** The highest incarnation at which this node considered the member dead; -1 if it never did. */
     long heldDeadUpTo = -1;
 
-    /** Whether it left the list of members and is only remembered. */
+    /** Whether the member is only remembered and no longer appears in the member list. */
     boolean forgotten;
 
-    /** Place in the table's list of live members; -1 where it isn't there. */
+    /** Index in the table's list of live members; -1 if it is not live. */
     int liveIndex = -1;
 
     MemberEntry(NodeRecord node, long incarnation, MemberState state, long sinceNanos) {
@@ -53,7 +53,7 @@ final class MemberEntry {
         return new StateEntry(node, incarnation, state);
     }
 
-    /** The newest claim about it, as this node would make it. */
+    /** Returns the claim that describes the member's current state. */
     Claim claim(String accuser) {
         return switch (state) {
             case ALIVE, JOINING -> new Claim.Alive(node, incarnation);

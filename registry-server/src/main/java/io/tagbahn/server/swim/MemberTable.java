@@ -13,16 +13,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** The other members: the live ones, and the dead and departed that are still remembered. */
+/** The other members: live ones, and dead or departed ones that are still remembered. */
 final class MemberTable {
 
     private final Map<String, MemberEntry> live = new HashMap<>();
     private final List<MemberEntry> liveList = new ArrayList<>();
     private final Map<HostPort, MemberEntry> liveByAddress = new HashMap<>();
-    /** In the order of their deaths. */
+    /** In the order in which they died or left. */
     private final Map<String, MemberEntry> gone = new LinkedHashMap<>();
 
-    /** In the order of the suspicions. */
+    /** In the order in which they became suspect. */
     private final Map<String, MemberEntry> suspects = new LinkedHashMap<>();
 
     private final int goneMax;
@@ -50,7 +50,7 @@ final class MemberTable {
         return liveList;
     }
 
-    /** The dead and departed, the earliest first. */
+    /** Returns the dead and departed members, oldest first. */
     Collection<MemberEntry> gone() {
         return gone.values();
     }
@@ -59,7 +59,7 @@ final class MemberTable {
         return suspects.values();
     }
 
-    /** Puts a new entry, or one whose state has changed, where its state belongs. */
+    /** Indexes a new or changed entry according to its state. */
     void place(MemberEntry entry) {
         String id = entry.id();
         if (entry.state == MemberState.SUSPECT) {
@@ -100,12 +100,12 @@ final class MemberTable {
         }
     }
 
-    /** Another address of a live entry, before its record is replaced. */
+    /** Removes an entry from the address index. Call before replacing its record. */
     void readdress(MemberEntry entry) {
         liveByAddress.remove(entry.address(), entry);
     }
 
-    /** Different live members drawn at random, as many as there are up to {@code count}. */
+    /** Picks up to {@code count} distinct live members at random. */
     List<MemberEntry> draw(int count, Predicate<MemberEntry> fit) {
         List<MemberEntry> drawn = new ArrayList<>(count);
         int size = liveList.size();
@@ -126,12 +126,12 @@ final class MemberTable {
         return drawn;
     }
 
-    /** Forgets the gone that are remembered no longer. */
+    /** Discards members that died or left before the given time. */
     void forgetGone(long sinceBeforeNanos) {
         gone.values().removeIf(entry -> entry.sinceNanos < sinceBeforeNanos);
     }
 
-    /** A number that is the same for the same live members with the same incarnations, whatever their order. */
+    /** Returns an order-independent hash of the live members and their incarnations. */
     long digest(Claim.Alive self) {
         long sum = mixed(self.node(), self.incarnation());
         for (MemberEntry entry : liveList) {

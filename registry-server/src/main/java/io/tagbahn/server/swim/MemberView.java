@@ -3,14 +3,14 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.MemberState;
 
-/** A member as this node sees it now. */
+/** A snapshot of a member as this node sees it. */
 public record MemberView(NodeRecord record, long incarnation, MemberState state) {
 
     public String id() {
         return record.id();
     }
 
-    /** Whether it takes part: alive, or suspected and not yet given up. */
+    /** Returns whether the member is alive or suspect. */
     public boolean live() {
         return state == MemberState.ALIVE || state == MemberState.SUSPECT;
     }

@@ -11,17 +11,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules by which claims change the table of members.
+ * Applies claims to the member table: SWIM's rules for incarnations, suspicion and refutation.
  *
- * <p>Nobody's word kills: a claim of death counts as a confirmed suspicion, so that each member gives the subject at
- * least the shortest time to refute, counted by its own clock. Only members held alive may accuse.
+ * <p>Unlike in SWIM, a received claim never marks a member dead. A death claim counts as a fully confirmed suspicion,
+ * so each member gives the subject at least the minimum timeout to refute, on its own clock. Accusations are accepted
+ * only from members that are alive.
  */
 final class MembershipRules {
 
-    /** No member gets so far ahead of what is known of it; a claim that says so is forged or broken. */
+    /** A claim this far ahead of the known incarnation is forged or corrupt. */
     private static final long INCARNATION_JUMP_MAX = 1L << 20;
 
-    /** Expected number of members that check a suspicion which they heard of, whatever the size of the cluster. */
+    /**
+     * Expected number of members that probe a suspect as soon as they learn of the suspicion. Confirmations thus arrive
+     * within one probe, and their cost does not grow with the cluster.
+     */
     private static final double CHECKERS = 6;
 
     private static final Logger log = LoggerFactory.getLogger(MembershipRules.class);
@@ -37,7 +41,7 @@ final class MembershipRules {
     private final RandomGenerator random;
     private final Counters counters;
     private long version;
-    /** The highest incarnation of which this node was held dead. */
+    /** The highest incarnation at which this node is known to have been declared dead. */
     private long deadUpTo = -1;
 
     MembershipRules(
@@ -63,21 +67,21 @@ final class MembershipRules {
         this.counters = counters;
     }
 
-    /** Grows with each change of the list of members. */
+    /** Increases with every change of the member list. */
     long version() {
         return version;
     }
 
-    /** Members that take part, this one included. */
+    /** Returns the number of live members, including this node. */
     int members() {
         return table.liveCount() + 1;
     }
 
     /**
-     * Takes up a claim.
+     * Applies a received claim.
      *
      * @param sender id of the member that sent it
-     * @param from where it came from
+     * @param from the sender's address
      */
     void hear(Claim claim, String sender, HostPort from, long nowNanos) {
         if (claim.subject().equals(self.id()) && !(claim instanceof Claim.Alive)) {
@@ -101,7 +105,11 @@ final class MembershipRules {
         }
     }
 
-    /** @param subject address to answer where the subject itself speaks */
+    /**
+     * Applies an alive claim.
+     *
+     * @param subject the address to reply to, if the subject itself sent the claim
+     */
     void alive(Claim.Alive claim, Optional<HostPort> subject, long nowNanos) {
         if (claim.subject().equals(self.id())) {
             aliveSelf(claim);
@@ -113,7 +121,7 @@ final class MembershipRules {
             return;
         }
         if (entry.live() && !entry.address().equals(claim.node().gossip())) {
-            // The id is held: its holder stays unless it turns out to be gone.
+            // Id conflict: the current holder keeps the id unless it turns out to be dead.
             counters.increment(SwimCounter.IDENTITIES_REFUSED);
             wishes.probe(entry.id());
             return;
@@ -140,7 +148,7 @@ final class MembershipRules {
             return;
         }
         if (!claim.node().gossip().equals(self.node().gossip())) {
-            // Another process may hold our id: only its own word, in an exchange, counts.
+            // Another process may have this node's id. Only a direct exchange with it can settle that.
             wishes.exchange(claim.node().gossip());
         } else if (claim.incarnation() > self.incarnation() || !claim.node().sameProcess(self.node())) {
             outgrow(claim.incarnation());
@@ -151,7 +159,7 @@ final class MembershipRules {
         boolean room = table.liveCount() + 1 < config.membersMax();
         if (!room) {
             counters.increment(SwimCounter.MEMBERS_REFUSED);
-            log.debug("no room for member {}", claim.subject());
+            log.debug("member limit reached; ignoring member {}", claim.subject());
         }
         return room;
     }
@@ -190,11 +198,11 @@ final class MembershipRules {
         table.place(entry);
         gossip.put(claim);
         changed(before, entry, restarted);
-        // Two processes can't have one address: the earlier one has gone, unless it refutes.
+        // Two processes cannot share an address, so the previous member is gone unless it refutes.
         occupant.ifPresent(other -> accuse(other, Evidence.SILENT, nowNanos));
     }
 
-    /** Accuses a member that did not answer us. */
+    /** Suspects a member on this node's own evidence. */
     void accuse(MemberEntry entry, Evidence evidence, long nowNanos) {
         if (!entry.live()) {
             return;
@@ -228,7 +236,7 @@ final class MembershipRules {
             confirm(entry, entry.suspicion, claim);
         }
         if (waited && entry.suspicion != null && entry.suspicion.hasten()) {
-            // Suspected here, it would refute that; it has to know that others left it out.
+            // Forward the death claim: the member could refute our suspicion without learning that others excluded it.
             outbox.send(entry.address(), new Claim.Dead(entry.id(), entry.incarnation, claim.accuser()));
         }
     }
@@ -278,7 +286,7 @@ final class MembershipRules {
         }
     }
 
-    /** Ends the suspicions whose time is over. */
+    /** Declares the members dead whose suspicion has timed out. */
     void expire(long nowNanos) {
         List<MemberEntry> expired = new ArrayList<>();
         for (MemberEntry entry : table.suspects()) {
@@ -306,7 +314,7 @@ final class MembershipRules {
         }
     }
 
-    /** Nanoseconds at which the next suspicion ends; {@link Long#MAX_VALUE} where there is none. */
+    /** Returns the earliest suspicion deadline, or {@link Long#MAX_VALUE} if there is none. */
     long nextNanos() {
         long next = Long.MAX_VALUE;
         for (MemberEntry entry : table.suspects()) {
@@ -317,7 +325,7 @@ final class MembershipRules {
         return next;
     }
 
-    /** Gives all suspects the time back during which this process was stopped. */
+    /** Extends all suspicions by the time for which this process was paused. */
     void postpone(long nanos) {
         for (MemberEntry entry : table.suspects()) {
             if (entry.suspicion != null) {
@@ -326,7 +334,9 @@ final class MembershipRules {
         }
     }
 
-    /** Takes up the list of another member, which it sent as its answer on a stream that was opened to it. */
+    /**
+     * Merges a member list received on a stream that this node opened. A death reported there needs no verification.
+     */
     void mergeAnswer(List<StateEntry> entries, String sender, HostPort from, long nowNanos) {
         for (StateEntry entry : entries) {
             if (entry.state() == MemberState.DEAD && entry.node().id().equals(self.id())) {
@@ -336,7 +346,7 @@ final class MembershipRules {
         merge(entries, sender, from, nowNanos);
     }
 
-    /** Takes up the list of another member. */
+    /** Merges another member's list. */
     void merge(List<StateEntry> entries, String sender, HostPort from, long nowNanos) {
         for (StateEntry entry : entries) {
             String id = entry.node().id();
@@ -360,7 +370,7 @@ final class MembershipRules {
         }
     }
 
-    /** Keeps in mind one that was gone before we heard of it, so that old gossip can't bring it back. */
+    /** Remembers an unknown member that is already dead or departed, so that stale gossip cannot revive it. */
     private void remember(StateEntry gone, long nowNanos) {
         MemberEntry entry = new MemberEntry(gone.node(), gone.incarnation(), gone.state(), nowNanos);
         entry.forgotten = true;
@@ -370,14 +380,15 @@ final class MembershipRules {
         table.place(entry);
     }
 
-    /** Whether this node has not heard yet that it was held dead at an incarnation, and can have been. */
+    /** Returns whether a reported death of this node is plausible and not yet known. */
     private boolean isNews(long incarnation) {
         boolean plausible = incarnation - self.incarnation() <= INCARNATION_JUMP_MAX;
         return self.takesPart() && plausible && incarnation > deadUpTo;
     }
 
     /**
-     * A member says of itself that it has held this node dead; told once for each incarnation, as many say the same.
+     * Handles a first-hand report that this node was declared dead. Emits one effect per incarnation, as many members
+     * report the same.
      */
     void heldDead(long incarnation) {
         if (isNews(incarnation)) {
@@ -389,13 +400,13 @@ final class MembershipRules {
         }
     }
 
-    /** Denies a claim that this node is dead, suspect or gone. */
+    /** Refutes a claim that this node is suspect, dead or departed. */
     private void refute(long claimed, HostPort from) {
         if (!self.takesPart()) {
             return;
         }
         if (claimed < self.incarnation()) {
-            // Denied already, but the news has not reached this one, whose time for us may be running out.
+            // Already refuted, but the sender missed the gossip and its suspicion may be about to time out.
             outbox.send(from, self.claim());
             return;
         }
@@ -414,13 +425,13 @@ final class MembershipRules {
         }
     }
 
-    /** Says something new of this node itself. */
+    /** Replaces this node's record and gossips it with a higher incarnation. */
     void describe(NodeRecord node) {
         self.describe(node);
         outgrow(self.incarnation());
     }
 
-    /** Takes one off the list that was shown as gone for long enough. */
+    /** Removes a dead or departed member from the member list; it is still remembered. */
     void forget(MemberEntry entry) {
         entry.forgotten = true;
         version++;

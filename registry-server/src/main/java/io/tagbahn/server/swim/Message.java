@@ -3,18 +3,18 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.HostPort;
 
-/** One message of a datagram. */
+/** One message in a datagram. */
 sealed interface Message permits Claim, Message.Ping, Message.PingReq, Message.Ack, Message.Nack {
 
-    /** Asks the target to answer with {@link Ack}; a node of another id does not answer it. */
+    /** Requests an {@link Ack} from the target. A node with another id does not acknowledge it. */
     record Ping(long seq, String target) implements Message {}
 
-    /** Asks the receiver to ping the target in the sender's stead. */
+    /** Asks the receiver to ping the target on the sender's behalf. */
     record PingReq(long seq, String target, HostPort address) implements Message {}
 
-    /** The target of the ping of this number is alive. */
+    /** Acknowledges the ping with this sequence number. */
     record Ack(long seq, String target) implements Message {}
 
-    /** The receiver of a {@link PingReq} works, but the target has not answered it in time. */
+    /** Reports that the receiver of a {@link PingReq} is reachable but got no ack from the target in time. */
     record Nack(long seq) implements Message {}
 }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a node says of itself.
+ * The description that a node gossips about itself.
  *
- * @param id its name, the same across restarts, 1..128 bytes of UTF-8
- * @param gossip where members reach it, over UDP and TCP
- * @param api where its public API is reached
- * @param run a number drawn at each start, 0 or more: another run of the same id is a restart
- * @param weight its share of the ring in relation to others, 1..10,000; 100 is usual
+ * @param id the node id, stable across restarts; 1 to 128 bytes of UTF-8
+ * @param gossip the address for other members, UDP and TCP
+ * @param api the address of the public API
+ * @param run a non-negative random number chosen at each start; a new value under the same id means a restart
+ * @param weight relative share of the ring, from 1 to 10,000; the default is 100
  * @param metadata at most 16 short entries
  */
 public record NodeRecord(
@@ -27,7 +27,11 @@ public record NodeRecord(
         Locality locality,
         Map<String, String> metadata) {
 
-    /** @throws InvalidArgument where a field is out of range or the whole is too large for a datagram */
+    /**
+     * Validates the record.
+     *
+     * @throws InvalidArgument if a field is out of range or the record is too large for a datagram
+     */
     public NodeRecord {
         int bytes = Validation.text("id", id, 1, CodecLimits.ID_BYTES_MAX);
         Validation.range("run", run, 0, Long.MAX_VALUE);
@@ -42,7 +46,7 @@ public record NodeRecord(
                 + api.toString().length()
                 + 64;
         Validation.range("record bytes", bytes, 0, CodecLimits.RECORD_BYTES_MAX);
-        // Sorted, so that the same record has the same bytes everywhere.
+        // Sorted, so that equal records have the same encoding on every node.
         metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
     }
 
@@ -58,12 +62,12 @@ public record NodeRecord(
                         .orElse(0);
     }
 
-    /** The same node with other metadata. */
+    /** Returns a copy with other metadata. */
     public NodeRecord withMetadata(Map<String, String> other) {
         return new NodeRecord(id, gossip, api, run, weight, locality, other);
     }
 
-    /** Whether both may be the same process: nothing but a restart changes a node's run or its address. */
+    /** Returns whether both records may describe the same process; only a restart changes the run or the address. */
     boolean sameProcess(NodeRecord other) {
         return run == other.run && gossip.equals(other.gossip);
     }

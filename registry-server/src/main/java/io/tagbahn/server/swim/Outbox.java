@@ -5,7 +5,7 @@ import io.tagbahn.model.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the machine wants done, in order; datagrams are filled up with gossip on their way in. */
+/** Collects the machine's effects in order, and piggybacks queued gossip on outgoing datagrams. */
 final class Outbox {
 
     private final byte[] header;
@@ -23,7 +23,7 @@ final class Outbox {
         this.counters = counters;
     }
 
-    /** How often each claim is told from now on. */
+    /** Sets how often each claim is transmitted. */
     void transmitsMax(int transmits) {
         transmitsMax = transmits;
     }
@@ -36,7 +36,7 @@ final class Outbox {
         effects.add(effect);
     }
 
-    /** Sends these messages, and as many waiting claims as fit behind them. */
+    /** Sends the messages, followed by as many queued claims as fit. */
     void send(HostPort to, Message... messages) {
         WireWriter out = new WireWriter().raw(header);
         for (Message message : messages) {

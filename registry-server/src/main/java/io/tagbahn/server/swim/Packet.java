@@ -3,7 +3,7 @@ package io.tagbahn.server.swim;
 
 import java.util.List;
 
-/** What one datagram says. */
+/** A decoded datagram. */
 record Packet(String cluster, String sender, List<Message> messages) {
 
     Packet {

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Datagrams as bytes: a version, the cluster's name, the sender's id, then messages, each a kind, a length and
- * numbered fields. Unknown kinds and fields are read over; nothing nests deeper than a record's metadata.
+ * Encodes and decodes datagrams: the protocol version, the cluster name and the sender's id, then messages, each with a
+ * kind, a length and tagged fields. Unknown kinds and fields are skipped. Nothing nests deeper than a record's
+ * metadata.
  */
 final class PacketCodec {
 
-    /** Stands first; packets of other versions are dropped. */
+    /** The first byte of every packet; packets of other versions are dropped. */
     static final int VERSION = ProtocolVersion.PRESENT;
 
     private static final int PING = 1;
@@ -31,7 +32,7 @@ final class PacketCodec {
         return new WireWriter().octet(VERSION).text(cluster).text(sender).bytes();
     }
 
-    /** One message as it stands in a datagram. */
+    /** Encodes one message for a datagram. */
     static byte[] encode(Message message) {
         WireWriter body = new WireWriter();
         int kind;
@@ -63,12 +64,12 @@ final class PacketCodec {
             kind = LEFT;
             body.field(1, left.subject()).field(2, left.incarnation());
         } else {
-            throw new IllegalArgumentException("no code for " + message);
+            throw new IllegalArgumentException("cannot encode " + message);
         }
         return new WireWriter().octet(kind).slice(body.bytes()).bytes();
     }
 
-    /** The packet, or nothing where the bytes are no packet of ours; never throws, whatever the bytes. */
+    /** Decodes a packet; empty if the bytes are malformed. Never throws. */
     static Optional<Packet> decode(byte[] bytes) {
         if (bytes.length > CodecLimits.PACKET_BYTES_MAX) {
             return Optional.empty();
@@ -82,7 +83,7 @@ final class PacketCodec {
 
     private static Packet packet(WireReader in) throws BadMessage {
         if (in.octet() != VERSION) {
-            throw new BadMessage("another version");
+            throw new BadMessage("unsupported protocol version");
         }
         String cluster = in.slice().restAsText(CodecLimits.CLUSTER_BYTES_MAX);
         String sender = Fields.checkedId(in.slice().restAsText(CodecLimits.ID_BYTES_MAX));

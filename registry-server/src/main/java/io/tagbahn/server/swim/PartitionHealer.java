@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What joins parted halves again and forgets the dead: asks the dead in turn whether they live, looks at the seeds
- * again, keeps the addresses of members for the next start.
+ * Heals partitions by probing dead members in rotation and contacting the seeds again. Also discards dead members after
+ * their retention time and persists member addresses for the next start.
  */
 final class PartitionHealer {
 
-    /** A member that is alone looks at the seeds so many times as often. */
+    /** A member that is alone looks up the seeds this many times as often. */
     private static final int ALONE_HASTE = 6;
 
     private static final int PEERS_KEPT_MAX = 64;
@@ -71,8 +71,8 @@ final class PartitionHealer {
                 outbox.add(new Effect.ResolveSeeds(seeds));
             }
         }
-        // The first ones at once: who is killed before it has noted any takes itself for the first of its cluster
-        // later.
+        // Persist the first peers at once. A node that is killed before it has saved any would start a new cluster on
+        // restart.
         if (nowNanos >= peersAtNanos || (peersVersion == 0 && table.liveCount() > 0)) {
             peersAtNanos = nowNanos + PEERS_KEPT_EVERY_NANOS;
             keepPeers();
@@ -89,7 +89,9 @@ final class PartitionHealer {
         table.forgetGone(nowNanos - config.remembered().toNanos());
     }
 
-    /** The latest dead is asked each time, the others in turn; those that left are left in peace. */
+    /**
+     * Probes the most recently dead member every round and the others in rotation. Members that left are not probed.
+     */
     private void askDead() {
         List<MemberEntry> dead = new ArrayList<>();
         for (MemberEntry entry : table.gone()) {
@@ -99,13 +101,13 @@ final class PartitionHealer {
         }
         for (int i = 0; i < Math.min(config.probes(), dead.size()); i++) {
             MemberEntry entry = dead.get(i == 0 ? dead.size() - 1 : asked++ % dead.size());
-            // It hears of its death with the question; its refutation makes it known as alive again.
+            // The ping carries the death claim, so a member that is alive refutes it and rejoins.
             outbox.send(
                     entry.address(), new Message.Ping(random.nextLong() >>> 16, entry.id()), entry.claim(self.id()));
         }
     }
 
-    /** One of the seeds that is no live member may belong to another part of the cluster. */
+    /** Starts an exchange with a seed that is not a live member, as it may be on the other side of a partition. */
     void seedsResolved(List<HostPort> addresses) {
         List<HostPort> strangers = new ArrayList<>(addresses);
         strangers.removeIf(address ->
@@ -117,7 +119,7 @@ final class PartitionHealer {
 
     private void keepPeers() {
         if (ledger.version() == peersVersion || table.liveCount() == 0) {
-            return; // An empty list must not replace the memory of a cluster that we lost sight of.
+            return; // An empty list must not overwrite the addresses of a cluster that is only unreachable.
         }
         peersVersion = ledger.version();
         List<MemberEntry> kept = new ArrayList<>(table.live());

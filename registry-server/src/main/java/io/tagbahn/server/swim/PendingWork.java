@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Members to be probed out of turn and addresses to exchange states with, waiting for their turn; both bounded. */
+/** Bounded queues of members to probe immediately and of addresses to run a push-pull with. */
 final class PendingWork {
 
     private static final int PROBES_MAX = 64;
@@ -23,7 +23,7 @@ final class PendingWork {
         this.exchangesMax = exchangesMax;
     }
 
-    /** Has a new member probed within the present round; no more of them wait than there are members. */
+    /** Queues a new member for the current probe round. The number of members bounds this queue. */
     void welcome(MemberEntry newcomer) {
         newcomers.add(newcomer);
     }

@@ -4,15 +4,15 @@ package io.tagbahn.server.swim;
 import java.time.Duration;
 
 /**
- * How a member asks another whether it is alive.
+ * Settings of the failure detector.
  *
- * @param interval time from one probe to the next, and the time within which a probe has to succeed; both are
- *     multiplied by (local health + 1)
- * @param timeout how long the direct probe waits before others are asked to probe; multiplied likewise
- * @param indirect number of members asked to probe in our stead
- * @param healthMax highest local health score; 0 is perfect health
- * @param concurrentMax most probes under way at once, those out of turn included
- * @param lateAfter how late a timer may fire before we conclude that this process had been stopped
+ * @param interval time between probes, and the deadline of each; multiplied by (local health + 1). It sets the tail of
+ *     the detection time: a dead member is first probed within 4.6 intervals at the 99th percentile
+ * @param timeout how long to wait for a direct ack before probing indirectly; multiplied likewise
+ * @param indirect number of members asked to probe indirectly
+ * @param healthMax highest local health score; 0 is healthy
+ * @param concurrentMax most probes in flight, including unscheduled ones
+ * @param lateAfter a timer that fires later than this means that the process was paused
  */
 public record ProbeConfig(
         Duration interval, Duration timeout, int indirect, int healthMax, int concurrentMax, Duration lateAfter) {
@@ -20,7 +20,11 @@ public record ProbeConfig(
     public static final ProbeConfig DEFAULTS =
             new ProbeConfig(Duration.ofMillis(300), Duration.ofMillis(150), 3, 8, 16, Duration.ofMillis(100));
 
-    /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a value is out of range
+     */
     public ProbeConfig {
         Validation.range("probe.interval", interval, Duration.ofMillis(10), Duration.ofMinutes(1));
         Validation.range("probe.timeout", timeout, Duration.ofMillis(1), interval);

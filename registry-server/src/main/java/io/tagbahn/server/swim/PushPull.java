@@ -15,14 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges of whole states. A request carries a digest, so that two members that agree exchange a few bytes, whatever
- * the size of the cluster; else the reply is the replier's list, and a push of what it lacked ends the exchange.
+ * Push-pull: anti-entropy for the member list, over streams.
+ *
+ * <p>The request carries a digest, so two members that agree exchange about 150 bytes whatever the cluster size.
+ * Otherwise the reply is the full member list, and the requester then pushes the entries that the list lacked.
  */
 final class PushPull {
 
     private record Exchange(HostPort to, long untilNanos) {}
 
-    /** Members told directly by one that goes, or says something new of itself. */
+    /** Most members notified directly, in addition to gossip, when this node leaves or changes its metadata. */
     static final int TOLD_DIRECTLY_MAX = 32;
 
     private static final Logger log = LoggerFactory.getLogger(PushPull.class);
@@ -76,7 +78,7 @@ final class PushPull {
             failed(stream, StreamFailure.OTHER);
         }
         if (nowNanos >= nextNanos) {
-            // Members that started together drift apart.
+            // Jitter spreads out members that started together.
             long interval = config.exchange().interval().toNanos();
             nextNanos = nowNanos + interval - interval / 8 + random.nextLong(interval / 4);
             table.draw(1, entry -> true).forEach(entry -> wishes.exchange(entry.address()));
@@ -112,7 +114,7 @@ final class PushPull {
         return true;
     }
 
-    /** A message on a stream that another member opened. */
+    /** Handles a message on a stream that another member opened. */
     void accept(HostPort from, StreamMessage message, long nowNanos) {
         if (message instanceof StreamMessage.Request request) {
             request(request, nowNanos);
@@ -161,7 +163,7 @@ final class PushPull {
 
     private void sameIdentity(Claim.Alive other, boolean otherJoining) {
         if (other.node().sameProcess(self.node())) {
-            return; // This node itself, by another of its addresses.
+            return; // This node reached itself through another of its addresses.
         }
         if (outranks(other, otherJoining)) {
             stepDown(other.node().gossip());
@@ -171,7 +173,10 @@ final class PushPull {
         }
     }
 
-    /** Whether another process of our id is to keep it: members before newcomers, then the higher incarnation. */
+    /**
+     * Returns whether another process wins an id conflict: members beat joining nodes, then the higher incarnation
+     * wins, then the higher run.
+     */
     private boolean outranks(Claim.Alive other, boolean otherJoining) {
         if (otherJoining || self.joining()) {
             return !otherJoining;
@@ -185,7 +190,7 @@ final class PushPull {
         if (self.joining()) {
             outbox.add(new Effect.IdentityTaken(holder, false));
         } else if (self.takesPart()) {
-            log.warn("id {} is held by {}: stepping down", self.id(), holder);
+            log.warn("node id {} is in use by {}; leaving the cluster", self.id(), holder);
             self.enter(LocalMember.Phase.STOPPED);
             Claim.Left left = new Claim.Left(self.id(), self.incarnation());
             table.draw(TOLD_DIRECTLY_MAX, entry -> true).forEach(entry -> outbox.send(entry.address(), left));
@@ -193,7 +198,7 @@ final class PushPull {
         }
     }
 
-    /** Whether the stream is one of ours. */
+    /** Handles a reply and returns whether the stream belongs to an exchange. */
     boolean answered(long stream, StreamMessage reply, long nowNanos) {
         Exchange exchange = underWay.remove(stream);
         if (exchange == null) {
@@ -256,7 +261,7 @@ final class PushPull {
         });
         StateEntry me = theirs.get(self.id());
         if (me != null && newer(self.incarnation(), MemberState.ALIVE, me)) {
-            // Our claim in the push says it: it need not be empty for that.
+            // The push carries this node's claim anyway; the entry ensures that a push is sent.
             lacking.add(new StateEntry(self.node(), self.incarnation(), MemberState.ALIVE));
         }
         return lacking;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Node records, claims and lines of state as bytes. */
+/** Encodes and decodes node records, alive claims and state entries. */
 final class RecordCodec {
 
     private static final int METADATA = 9;
@@ -99,7 +99,7 @@ final class RecordCodec {
             case 2 -> MemberState.SUSPECT;
             case 3 -> MemberState.DEAD;
             case 4 -> MemberState.LEFT;
-            default -> throw new BadMessage("member state " + number);
+            default -> throw new BadMessage("unknown member state " + number);
         };
     }
 }

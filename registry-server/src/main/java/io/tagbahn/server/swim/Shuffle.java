@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A random order from any generator; the library's own takes only {@link java.util.Random} on Java 17. */
+/**
+ * Fisher-Yates shuffle for any generator; on Java 17, {@link Collections#shuffle} accepts only
+ * {@link java.util.Random}.
+ */
 final class Shuffle {
 
     private Shuffle() {}

@@ -3,5 +3,5 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.MemberState;
 
-/** One line of the sender's list of members. */
+/** One entry of the member list in a push-pull. */
 record StateEntry(NodeRecord node, long incarnation, MemberState state) {}

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Messages on streams as bytes: a version, a kind, numbered fields. Who frames them is the driver's business. */
+/**
+ * Encodes and decodes stream messages: the protocol version, a kind and tagged fields. Framing is left to the driver.
+ */
 final class StreamCodec {
 
     private static final int REQUEST = 1;
@@ -59,7 +61,7 @@ final class StreamCodec {
                 out.field(HELD_DEAD, answer.incarnation().getAsLong());
             }
         } else {
-            throw new IllegalArgumentException("no code for " + message);
+            throw new IllegalArgumentException("cannot encode " + message);
         }
         return out.field(CLUSTER, message.cluster()).bytes();
     }
@@ -70,7 +72,7 @@ final class StreamCodec {
         }
     }
 
-    /** The message, or nothing where the bytes are no message of ours; never throws, whatever the bytes. */
+    /** Decodes a message; empty if the bytes are malformed. Never throws. */
     static Optional<StreamMessage> decode(byte[] bytes) {
         if (bytes.length > CodecLimits.STREAM_BYTES_MAX) {
             return Optional.empty();
@@ -84,7 +86,7 @@ final class StreamCodec {
 
     private static StreamMessage message(WireReader in) throws BadMessage {
         if (in.octet() != PacketCodec.VERSION) {
-            throw new BadMessage("another version");
+            throw new BadMessage("unsupported protocol version");
         }
         int kind = in.octet();
         Fields body = Fields.read(in, ENTRY, CodecLimits.MEMBERS_MAX);
@@ -108,7 +110,7 @@ final class StreamCodec {
                 new StreamMessage.DeathAnswer(
                         cluster,
                         body.has(HELD_DEAD) ? OptionalLong.of(body.incarnation(HELD_DEAD)) : OptionalLong.empty());
-            default -> throw new BadMessage("stream message of kind " + kind);
+            default -> throw new BadMessage("unknown stream message kind " + kind);
         };
     }
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** Why a stream came to nothing. */
+/** The reason why a stream failed. */
 public enum StreamFailure {
-    /** The host answered that nobody listens there: the process has ended. A slow or stopped process does not do this. */
+    /**
+     * The connection was refused, so the process has exited. The host of a slow or paused process still accepts
+     * connections.
+     */
     REFUSED,
-    /** No answer in time, no way there, or closed without a reply. */
+    /** The stream timed out, had no route, or was closed without a reply. */
     OTHER
 }

@@ -5,54 +5,56 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A message on a stream: a request, its reply, and after a {@link Whole} a push of what the replier lacks; or a question
- * and its answer. Each side of an exchange says whether it is joining, that is, belongs to no cluster yet.
+ * A message on a stream. A push-pull consists of a {@link Request}, its reply and, after a {@link Whole}, possibly a
+ * {@link Push}; each side states whether it is still joining. Stream pings and death verifications are one request and
+ * one reply.
  */
 sealed interface StreamMessage {
 
-    /** Name of the sender's cluster. */
+    /** Returns the name of the sender's cluster. */
     String cluster();
 
     /**
-     * Begins an exchange.
+     * Starts a push-pull.
      *
-     * @param digest of the sender's live members: where it is the receiver's, there is nothing to exchange
+     * @param digest hash of the sender's live members; if it equals the receiver's, there is nothing to exchange
      */
     record Request(String cluster, Claim.Alive self, boolean joining, long digest) implements StreamMessage {}
 
     /** Both sides know the same live members. */
     record Same(String cluster, Claim.Alive self, boolean joining) implements StreamMessage {}
 
-    /** The replier's list of members. */
+    /** The replier's full member list. */
     record Whole(String cluster, Claim.Alive self, boolean joining, List<StateEntry> entries) implements StreamMessage {
         public Whole {
             entries = List.copyOf(entries);
         }
     }
 
-    /** What the replier's list lacked. */
+    /** The entries that were missing or outdated in the replier's list. */
     record Push(String cluster, Claim.Alive self, boolean joining, List<StateEntry> entries) implements StreamMessage {
         public Push {
             entries = List.copyOf(entries);
         }
     }
 
-    /** The requester's id is held by a live member elsewhere. */
+    /** The requester's id belongs to a live member at another address. */
     record Taken(String cluster, Claim.Alive holder, boolean joining) implements StreamMessage {}
 
-    /** Asks over a stream whether the target is alive. */
+    /** A ping over a stream, the fallback if datagrams are lost. */
     record StreamPing(String cluster, String sender, String target) implements StreamMessage {}
 
-    /** The target is alive. */
+    /** Acknowledges a {@link StreamPing}. */
     record StreamAck(String cluster, String target) implements StreamMessage {}
 
-    /** Asks whether the receiver has held the sender dead. */
+    /** Asks whether the receiver has declared the sender dead. */
     record DeathQuestion(String cluster, String sender) implements StreamMessage {}
 
     /**
-     * Says so.
+     * Replies to a {@link DeathQuestion}.
      *
-     * @param incarnation the highest at which the replier has held the asker dead; empty where it never has
+     * @param incarnation the highest incarnation at which the replier considered the requester dead; empty if it never
+     *     did
      */
     record DeathAnswer(String cluster, OptionalLong incarnation) implements StreamMessage {}
 }

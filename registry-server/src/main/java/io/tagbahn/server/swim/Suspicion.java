@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The time that a suspect has to refute, counted from when this node first heard of the suspicion. It starts at the
- * longest and shrinks with each independent confirmation, the first ones counting most (Lifeguard's LHA-Suspicion).
+ * The timeout within which a suspect must refute, counted from when this node learned of the suspicion. It starts at
+ * the maximum and shrinks logarithmically with each independent confirmation (Lifeguard's LHA-Suspicion).
  */
 final class Suspicion {
 
@@ -18,7 +18,11 @@ final class Suspicion {
     private long startNanos;
     private boolean hastened;
 
-    /** @param wanted confirmations, besides the first accuser, that bring the time down to the shortest */
+    /**
+     * Starts a suspicion.
+     *
+     * @param wanted confirmations, besides the first accuser, that reduce the timeout to the minimum
+     */
     Suspicion(String accuser, Evidence evidence, long nowNanos, long minNanos, long maxNanos, int wanted) {
         this.evidence = evidence;
         this.minNanos = minNanos;
@@ -28,7 +32,7 @@ final class Suspicion {
         accusers.add(accuser);
     }
 
-    /** Takes up an accusation; true where it is a confirmation that was still wanted. */
+    /** Records an accuser and returns whether this is a new confirmation that was still needed. */
     boolean confirm(String accuser) {
         return accusers.size() <= wanted && accusers.add(accuser);
     }
@@ -37,7 +41,7 @@ final class Suspicion {
         return evidence;
     }
 
-    /** Shortens the times to those of stronger evidence; the time that has passed counts. */
+    /** Switches to the shorter timeouts of stronger evidence. The elapsed time still counts. */
     void strengthen(Evidence stronger, long shorterMinNanos, long shorterMaxNanos) {
         evidence = stronger;
         minNanos = shorterMinNanos;
@@ -45,9 +49,9 @@ final class Suspicion {
     }
 
     /**
-     * Takes the shortest time from now on: another member waited already.
+     * Switches to the minimum timeout, because another member's suspicion has already timed out.
      *
-     * @return whether it didn't before
+     * @return true on the first call
      */
     boolean hasten() {
         boolean first = !hastened;
@@ -55,7 +59,7 @@ final class Suspicion {
         return first;
     }
 
-    /** Gives the suspect the time back during which this process was stopped. */
+    /** Extends the deadline by the time for which this process was paused. */
     void postpone(long nanos) {
         startNanos += nanos;
     }

@@ -4,15 +4,15 @@ package io.tagbahn.server.swim;
 import java.time.Duration;
 
 /**
- * How long a suspect may take to refute.
+ * Settings of the suspicion timeout, within which a suspect must refute.
  *
- * @param unit what the multipliers multiply
- * @param minMultiplier shortest time: {@code minMultiplier · max(1, log10 n) · unit}, n being the members alive
- * @param maxMultiplier longest time, held when nobody confirms: {@code maxMultiplier ·} the shortest
- * @param confirmations independent confirmations that bring the longest time down to the shortest
- * @param refusedMultiplier takes the place of {@code minMultiplier} where the suspect's host refused a stream: that
- *     shows an ended process, and a slow or stopped one never does it
- * @param refusedMaxMultiplier takes the place of {@code maxMultiplier} there
+ * @param unit the base duration
+ * @param minMultiplier the minimum timeout is {@code minMultiplier · max(1, log10 n) · unit} for n live members
+ * @param maxMultiplier the timeout without confirmations, as a multiple of the minimum
+ * @param confirmations independent confirmations that reduce the timeout to the minimum
+ * @param refusedMultiplier replaces {@code minMultiplier} if the suspect's host refused a connection, which happens for
+ *     an exited process but not for a slow or paused one
+ * @param refusedMaxMultiplier replaces {@code maxMultiplier} in that case
  */
 public record SuspicionConfig(
         Duration unit,
@@ -24,7 +24,11 @@ public record SuspicionConfig(
 
     public static final SuspicionConfig DEFAULTS = new SuspicionConfig(Duration.ofMillis(500), 4, 6, 2, 1, 2);
 
-    /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a value is out of range
+     */
     public SuspicionConfig {
         Validation.range("suspicion.unit", unit, Duration.ofMillis(10), Duration.ofMinutes(1));
         Validation.range("suspicion.minMultiplier", minMultiplier, 1, 100);
@@ -34,7 +38,7 @@ public record SuspicionConfig(
         Validation.range("suspicion.refusedMaxMultiplier", refusedMaxMultiplier, 1, maxMultiplier);
     }
 
-    /** The shortest time among {@code members} live ones, in nanoseconds. */
+    /** Returns the minimum timeout for {@code members} live members. */
     long minNanos(int members, Evidence evidence) {
         double scale = Math.max(1.0, StrictMath.log10(Math.max(1, members)));
         int multiplier = switch (evidence) {
@@ -44,7 +48,7 @@ public record SuspicionConfig(
         return (long) (multiplier * scale * unit.toNanos());
     }
 
-    /** The longest time among {@code members} live ones, in nanoseconds. */
+    /** Returns the maximum timeout for {@code members} live members. */
     long maxNanos(int members, Evidence evidence) {
         int multiplier = switch (evidence) {
             case SILENT -> maxMultiplier;
@@ -53,7 +57,9 @@ public record SuspicionConfig(
         return multiplier * minNanos(members, evidence);
     }
 
-    /** Confirmations to wait for: no more than there are members other than accuser and suspect. */
+    /**
+     * Returns the confirmations to wait for, capped at the number of members other than the accuser and the suspect.
+     */
     int wanted(int members) {
         return Math.max(0, Math.min(confirmations, members - 2));
     }

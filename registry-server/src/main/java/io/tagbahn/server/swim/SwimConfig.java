@@ -4,10 +4,10 @@ package io.tagbahn.server.swim;
 import java.time.Duration;
 
 /**
- * The settings of membership. Members of one cluster may differ in them, as they do during a rolling change.
+ * Settings of the membership protocol. They may differ between members, as during a rolling change.
  *
- * @param cluster name of the cluster; whoever names another is not listened to
- * @param membersMax most live members; further ones are not taken up
+ * @param cluster the cluster name; messages with another name are dropped
+ * @param membersMax most live members; further ones are ignored
  */
 public record SwimConfig(
         String cluster,
@@ -19,13 +19,17 @@ public record SwimConfig(
         HealConfig heal,
         int membersMax) {
 
-    /** @throws io.tagbahn.model.InvalidArgument where a value is outside its range */
+    /**
+     * Validates the settings.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a value is out of range
+     */
     public SwimConfig {
         Validation.text("cluster", cluster, 1, CodecLimits.CLUSTER_BYTES_MAX);
         Validation.range("membersMax", membersMax, 2, CodecLimits.LIVE_MAX);
     }
 
-    /** The same, with other largest datagrams. */
+    /** Returns a copy with another maximum datagram size. */
     public SwimConfig withPacketBytesMax(int bytes) {
         return new SwimConfig(
                 cluster,
@@ -44,7 +48,7 @@ public record SwimConfig(
                 membersMax);
     }
 
-    /** The default settings for the cluster of this name. */
+    /** Returns the default settings for the named cluster. */
     public static SwimConfig defaults(String cluster) {
         return new SwimConfig(
                 cluster,
@@ -57,7 +61,7 @@ public record SwimConfig(
                 4_096);
     }
 
-    /** With another time for which the dead and the departed stay in the list of members. */
+    /** Returns a copy with another time for which dead and departed members stay in the member list. */
     public SwimConfig withForget(Duration shown) {
         return new SwimConfig(cluster, probe, suspicion, gossip, exchange, join, heal.withShown(shown), membersMax);
     }

@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** What a {@link SwimMachine} counts since its start. */
+/** The events that a {@link SwimMachine} counts from its start. */
 public enum SwimCounter {
     DATAGRAMS_SENT,
     DATAGRAM_BYTES_SENT,
     DATAGRAMS_RECEIVED,
     DATAGRAM_BYTES_RECEIVED,
     STREAM_BYTES_SENT,
-    /** Bytes that are no message of ours: dropped. */
+    /** Malformed messages dropped. */
     BAD_MESSAGES,
-    /** Messages that name another cluster: dropped. */
+    /** Messages dropped because they name another cluster. */
     FOREIGN_MESSAGES,
     PROBES,
     PROBES_INDIRECT,
     PROBES_FAILED,
-    /** Suspicions of others that began here. */
+    /** Suspicions that this node started. */
     SUSPICIONS,
-    /** Claims of this node's own death, refuted. */
+    /** Claims that this node is suspect, dead or departed, which it refuted. */
     REFUTATIONS,
-    /** Accusations by nobody we know alive, or with an incarnation that cannot be: dropped. */
+    /** Claims dropped because the accuser is not known to be alive or the incarnation is implausible. */
     CLAIMS_REFUSED,
-    /** Claims about further members, dropped because the list of members is full. */
+    /** Claims about new members dropped because the member list is full. */
     MEMBERS_REFUSED,
-    /** Claims to an id that a live member elsewhere holds: refused. */
+    /** Claims rejected because their id belongs to a live member at another address. */
     IDENTITIES_REFUSED,
     GOSSIP_DROPPED,
     EXCHANGES,
     EXCHANGES_FAILED,
-    /** Times that this process found itself to have been stopped. */
+    /** Detected pauses of this process. */
     PAUSES
 }

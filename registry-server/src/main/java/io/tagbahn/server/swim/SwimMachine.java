@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Membership as one node sees it: a state machine that takes bytes, times and results in and gives {@link Effect
- * effects} out. It does no I/O, reads no clock, has no threads; one thread owns it.
+ * One node's SWIM state machine. It takes messages, times and I/O results and returns {@link Effect effects}. It has no
+ * I/O, clock or threads of its own, and is confined to one thread.
  *
- * <p>Times are nanoseconds of one monotonic clock of any origin. The driver calls {@link #tick} at {@link
- * #nextTickNanos}, or soon after any other call where that has become earlier. What a call returns has to be carried
- * out in order, before the effects of a later call.
+ * <p>Times are nanoseconds of one monotonic clock with any origin. The driver must call {@link #tick} at
+ * {@link #nextTickNanos}, which any call may change. It must execute the effects of a call in order, and before those
+ * of a later call.
  */
 public final class SwimMachine {
 
     private static final int LEAVE_ROUNDS_MAX = 20;
     private static final int LEAVE_ROUNDS_MIN = 3;
 
-    /** A time so distant that a driver may call it never. */
+    /** The tick delay if nothing is scheduled. */
     private static final long IDLE_NANOS = 3_600_000_000_000L;
 
     private final SwimConfig config;
@@ -49,11 +49,13 @@ public final class SwimMachine {
     private int leaveRounds;
 
     /**
-     * @param incarnation above any that an earlier run of this id used, as far as it is known
-     * @param seeds what {@link Effect.ResolveSeeds} hands back, in whatever form the driver understands
-     * @param remembered the addresses last kept by {@link Effect.PersistPeers}
-     * @param random draws targets and pauses; the same draws give the same run
-     * @param originNanos the time now
+     * Creates a machine.
+     *
+     * @param incarnation higher than any known incarnation of an earlier run with this id
+     * @param seeds opaque to the machine; passed back in {@link Effect.ResolveSeeds}
+     * @param remembered the addresses from the last {@link Effect.PersistPeers}
+     * @param random the source for targets and jitter; the machine is deterministic for a given sequence
+     * @param originNanos the current time
      */
     public SwimMachine(
             SwimConfig config,
@@ -81,7 +83,7 @@ public final class SwimMachine {
         this.healer = new PartitionHealer(config.heal(), self, table, ledger, outbox, wishes, seeds, random);
     }
 
-    /** Begins; to be called once, before anything else. */
+    /** Starts the machine. Call once, before any other input. */
     public List<Effect> start(long now) {
         enter(now);
         outbox.add(new Effect.PersistIncarnation(self.incarnation()));
@@ -94,7 +96,7 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** Does what is due. */
+    /** Runs the timers that are due. */
     public List<Effect> tick(long now) {
         enter(now);
         if (self.phase() == LocalMember.Phase.STOPPED) {
@@ -117,7 +119,7 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** A datagram, decrypted; whatever it holds, nothing is thrown. */
+    /** Handles a decrypted datagram. Never throws on malformed input. */
     public List<Effect> datagram(HostPort from, byte[] bytes, long now) {
         enter(now);
         counters.increment(SwimCounter.DATAGRAMS_RECEIVED);
@@ -135,7 +137,7 @@ public final class SwimMachine {
 
     private void hear(Packet packet, HostPort from) {
         String sender = packet.sender();
-        // Claims first: a refutation that comes with a ping or its answer counts at once.
+        // Apply claims first, so that a refutation piggybacked on a ping or ack takes effect at once.
         for (Message message : packet.messages()) {
             if (message instanceof Claim claim) {
                 ledger.hear(claim, sender, from, nowNanos);
@@ -148,7 +150,7 @@ public final class SwimMachine {
             if (message instanceof Message.Ping ping) {
                 ping(ping, sender, from);
             } else if (message instanceof Message.PingReq request) {
-                // Only to addresses of members: nobody can aim our pings elsewhere.
+                // Relay only to known member addresses, so that a request cannot direct pings at arbitrary hosts.
                 table.get(request.target())
                         .filter(MemberEntry::live)
                         .ifPresent(target -> relays.ping(from, request.seq(), target, nowNanos));
@@ -161,7 +163,7 @@ public final class SwimMachine {
         }
     }
 
-    /** One that talks to us while we hold it dead or don't know it: the two of us have to compare lists. */
+    /** Schedules a push-pull with a sender that is unknown or considered dead. */
     private void notice(String sender, HostPort from) {
         MemberEntry entry = table.get(sender).orElse(null);
         if (entry == null) {
@@ -173,7 +175,7 @@ public final class SwimMachine {
 
     private void ping(Message.Ping ping, String sender, HostPort from) {
         if (!ping.target().equals(self.id())) {
-            // Meant for one that had this address before: say who has it now.
+            // The ping is for a previous member at this address. Reply with the current one.
             outbox.send(from, self.claim());
             return;
         }
@@ -186,7 +188,9 @@ public final class SwimMachine {
         }
     }
 
-    /** A message on a stream that another member opened; an {@link Effect.Reply} belongs on the same stream. */
+    /**
+     * Handles a message on a stream that another member opened. An {@link Effect.Reply} must be sent on that stream.
+     */
     public List<Effect> accept(HostPort from, byte[] bytes, long now) {
         enter(now);
         Optional<StreamMessage> message = decoded(bytes);
@@ -196,7 +200,7 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** The reply on a stream that {@link Effect.OpenStream} asked for. */
+    /** Handles the reply on a stream opened for {@link Effect.OpenStream}. */
     public List<Effect> answered(long stream, byte[] reply, long now) {
         enter(now);
         Optional<StreamMessage> message = decoded(reply);
@@ -211,7 +215,7 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** A stream that {@link Effect.OpenStream} asked for could not be opened, or closed without a reply. */
+    /** Reports that the stream for an {@link Effect.OpenStream} could not be opened or was closed without a reply. */
     public List<Effect> failed(long stream, StreamFailure why, long now) {
         enter(now);
         fail(stream, why);
@@ -237,7 +241,7 @@ public final class SwimMachine {
         return message;
     }
 
-    /** The gossip addresses behind the seeds, as far as they could be found. */
+    /** Reports the gossip addresses of the seeds that could be resolved. */
     public List<Effect> seedsResolved(List<HostPort> addresses, long now) {
         enter(now);
         if (self.joining()) {
@@ -248,19 +252,19 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** Something hints that a member is gone, such as a connection that it closed: it is probed at once. */
+    /** Probes a member immediately, after a hint that it is gone such as a closed connection. */
     public List<Effect> linkLost(String id, long now) {
         enter(now);
         wishes.probe(id);
         return leave();
     }
 
-    /** Tells the others new metadata of this node. */
+    /** Replaces this node's metadata and announces it to the cluster. */
     public List<Effect> announce(Map<String, String> metadata, long now) {
         enter(now);
         if (self.takesPart()) {
             ledger.describe(self.node().withMetadata(metadata));
-            // Gossip misses one now and then, and what this says may decide who is asked for what.
+            // Also send it directly: gossip can miss a member, and the metadata decides how requests are routed.
             for (MemberEntry entry : table.draw(PushPull.TOLD_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), self.claim());
             }
@@ -268,7 +272,9 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** Leaves in order: {@link Effect.LeaveSpread} comes when the others know, or can't be told. */
+    /**
+     * Starts a graceful leave. {@link Effect.LeaveSpread} follows once the leave has been gossiped or has timed out.
+     */
     public List<Effect> leaveCluster(long now) {
         enter(now);
         if (self.takesPart()) {
@@ -286,7 +292,7 @@ public final class SwimMachine {
         return leave();
     }
 
-    /** One round of gossip. */
+    /** Runs one gossip round. */
     private void tell() {
         long interval = config.gossip().interval().toNanos();
         gossipAtNanos = nowNanos + interval;
@@ -318,7 +324,10 @@ public final class SwimMachine {
         }
     }
 
-    /** Takes the time, and notices whether this process had been stopped. */
+    /**
+     * Advances the clock and detects whether this process was paused. After a pause, probes are cancelled, suspicions
+     * are extended and local health worsens.
+     */
     private void enter(long now) {
         nowNanos = Math.max(nowNanos, now - originNanos);
         long lateNanos = nowNanos - wakeNanos;
@@ -352,12 +361,12 @@ public final class SwimMachine {
         return news ? Math.min(next, gossipAtNanos) : next;
     }
 
-    /** When {@link #tick} is due, on the driver's clock; a distant time where nothing will ever be due. */
+    /** Returns when {@link #tick} is next due, on the driver's clock; an hour ahead if nothing is scheduled. */
     public long nextTickNanos() {
         return originNanos + Math.min(wakeNanos, nowNanos + IDLE_NANOS);
     }
 
-    /** All members that are listed, this node included, in the order of their ids. */
+    /** Returns all listed members, including this node, sorted by id. */
     public List<MemberView> members() {
         List<MemberView> members = new ArrayList<>();
         members.add(new MemberView(self.node(), self.incarnation(), selfState()));
@@ -375,7 +384,7 @@ public final class SwimMachine {
         };
     }
 
-    /** What this node thinks of the member of this id; empty where it does not list it. */
+    /** Returns this node's view of a member; empty if it is not listed. */
     public Optional<MemberView> member(String id) {
         if (id.equals(self.id())) {
             return Optional.of(new MemberView(self.node(), self.incarnation(), selfState()));
@@ -383,22 +392,22 @@ public final class SwimMachine {
         return table.get(id).filter(entry -> !entry.forgotten).map(MemberEntry::view);
     }
 
-    /** Members that take part, this one included. */
+    /** Returns the number of alive and suspect members, including this node. */
     public int liveMembers() {
         return ledger.members();
     }
 
-    /** Grows whenever the list of the other members changes. */
+    /** Returns a number that increases whenever the list of other members changes. */
     public long version() {
         return ledger.version();
     }
 
-    /** Whether this node belongs to a cluster, be it one of its own. */
+    /** Returns whether this node has joined a cluster or started its own. */
     public boolean joined() {
         return self.phase() == LocalMember.Phase.MEMBER;
     }
 
-    /** The local health score: 0 where this node finds itself in good health. */
+    /** Returns the Lifeguard local health score; 0 is healthy. */
     public int health() {
         return health.score();
     }

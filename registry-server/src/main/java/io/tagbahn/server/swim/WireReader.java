@@ -7,7 +7,7 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads bounded values from a slice of bytes; whatever does not fit is a {@link BadMessage}. */
+/** Reads values from a byte range. Truncated or oversized input throws {@link BadMessage}. */
 final class WireReader {
 
     private final byte[] bytes;
@@ -30,12 +30,12 @@ final class WireReader {
 
     int octet() throws BadMessage {
         if (at >= end) {
-            throw new BadMessage("ends early");
+            throw new BadMessage("truncated message");
         }
         return bytes[at++] & 0xFF;
     }
 
-    /** An unsigned number of at most 63 bits, seven bits to the byte, the lowest first. */
+    /** Reads an unsigned LEB128 varint of at most 63 bits. */
     long varint() throws BadMessage {
         long value = 0;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -45,7 +45,7 @@ final class WireReader {
                 return value;
             }
         }
-        throw new BadMessage("a number of more than 63 bits");
+        throw new BadMessage("varint exceeds 63 bits");
     }
 
     int varint(String what, int max) throws BadMessage {
@@ -56,12 +56,12 @@ final class WireReader {
         return (int) value;
     }
 
-    /** The next bytes, preceded by their length, as a reader of their own. */
+    /** Reads a length-prefixed byte string and returns a reader for it. */
     WireReader slice() throws BadMessage {
         int length = varint("length", end - at);
-        // Reading the length moved on: look again.
+        // Check again, because reading the length consumed bytes.
         if (length > end - at) {
-            throw new BadMessage("length " + length + " > " + (end - at) + " bytes that remain");
+            throw new BadMessage("length " + length + " exceeds the remaining " + (end - at) + " bytes");
         }
         WireReader slice = new WireReader(bytes, at, at + length);
         at += length;
@@ -74,10 +74,10 @@ final class WireReader {
         return rest;
     }
 
-    /** All that is left, as UTF-8. */
+    /** Decodes the remaining bytes as strict UTF-8. */
     String restAsText(int bytesMax) throws BadMessage {
         if (end - at > bytesMax) {
-            throw new BadMessage("text of " + (end - at) + " > " + bytesMax + " bytes");
+            throw new BadMessage("text must be at most " + bytesMax + " bytes, got " + (end - at));
         }
         try {
             String text = StandardCharsets.UTF_8
@@ -89,7 +89,7 @@ final class WireReader {
             at = end;
             return text;
         } catch (CharacterCodingException e) {
-            throw new BadMessage("not UTF-8");
+            throw new BadMessage("invalid UTF-8");
         }
     }
 }

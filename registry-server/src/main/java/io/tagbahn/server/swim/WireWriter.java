@@ -4,7 +4,7 @@ package io.tagbahn.server.swim;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes what {@link WireReader} reads. */
+/** Writes the format that {@link WireReader} reads. */
 final class WireWriter {
 
     private byte[] bytes = new byte[128];
@@ -24,7 +24,7 @@ final class WireWriter {
 
     WireWriter varint(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException("varint " + value + " < 0");
+            throw new IllegalArgumentException("varint must be at least 0, got " + value);
         }
         long rest = value;
         while (rest >= 0x80) {
@@ -51,17 +51,17 @@ final class WireWriter {
         return slice(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A numbered field that holds a number. */
+    /** Writes a tagged varint. */
     WireWriter field(int tag, long value) {
         return octet(tag << 1).varint(value);
     }
 
-    /** A numbered field that holds bytes. */
+    /** Writes a tagged byte string. */
     WireWriter field(int tag, byte[] value) {
         return octet(tag << 1 | 1).slice(value);
     }
 
-    /** A numbered field that holds text. */
+    /** Writes a tagged UTF-8 string. */
     WireWriter field(int tag, String value) {
         return field(tag, value.getBytes(StandardCharsets.UTF_8));
     }
