@@ -189,7 +189,7 @@ final class ClusterIT {
                 List<String> told = Files.readAllLines(log).stream()
                         .filter(line -> line.contains("the keys in"))
                         .toList();
-                return told.size() >= times && told.get(told.size() - 1).contains(known + " for datagrams");
+                return told.size() >= times && told.get(told.size() - 1).contains(known + " gossip key(s)");
             });
         }
     }

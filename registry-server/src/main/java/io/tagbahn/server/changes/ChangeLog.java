@@ -11,31 +11,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The last changes of entries, numbered in their order; of older ones it is only known that they were. While nobody reads,
- * changes are counted and nothing is kept.
+ * A bounded log of recent entry changes with consecutive sequence numbers, stored in a ring buffer. While it has no
+ * readers, it only counts changes.
  *
- * <p>Written by one thread, read by any.
+ * <p>One thread writes; any thread may read.
  */
 final class ChangeLog {
 
-    /** How long after its last reader a log is kept: several times the longest wait of a reader. */
+    /** How long changes are recorded after the last read; several times the longest wait of a reader. */
     static final long READ_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int ROOM_FIRST = 256;
-    /** What an entry costs beside its characters: references, and the headers of a string. */
+    /** Memory per change besides its characters: references and string headers. */
     private static final int ENTRY_BYTES = 64;
 
     private final long epoch;
     private final Retention keeping;
     private final LongSupplier ticker;
-    /** The changes from the oldest on; change {@code n} is at {@code n} modulo the length. */
+    /** The ring buffer; change {@code n} is at index {@code n} modulo the length. */
     private String[] entries = {};
 
     private LoggedChange.Kind[] kinds = {};
     private long bytes;
-    /** The number of the next change. */
+    /** The sequence number of the next change. */
     private long next;
-    /** The number of the oldest change that is kept. */
+    /** The sequence number of the oldest retained change. */
     private long oldest;
 
     private boolean isRead;
@@ -47,14 +47,14 @@ final class ChangeLog {
         this.ticker = ticker;
     }
 
-    /** @return whether the changes are kept */
+    /** Appends changes and returns whether they are retained. */
     synchronized boolean append(List<String> changed, LoggedChange.Kind kind) {
         if (!isRead || ticker.getAsLong() - readNanos >= READ_NANOS) {
             entries = new String[0];
             kinds = new LoggedChange.Kind[0];
             bytes = 0;
             isRead = false;
-            next += changed.size(); // readers will know that they missed some
+            next += changed.size(); // the gap tells readers that they missed changes
             oldest = next;
             return false;
         }
@@ -102,12 +102,12 @@ final class ChangeLog {
         kinds = moreKinds;
     }
 
-    /** At most so much, whatever its characters. */
+    /** Returns an upper bound on the memory that a change takes. */
     private static long bytesOf(String entry) {
         return ENTRY_BYTES + 2L * entry.length();
     }
 
-    /** Where the log stands, for one who reads on from there. */
+    /** Returns the current end of the log and starts recording. */
     synchronized LogPosition position() {
         read();
         return new LogPosition(epoch, next);
@@ -118,7 +118,10 @@ final class ChangeLog {
         readNanos = ticker.getAsLong();
     }
 
-    /** What follows a position: at most so many changes, and what fits into a message; absent where it is not known. */
+    /**
+     * Returns the changes after a position, up to the limit and the size of one message. Empty if the position is no
+     * longer retained or not from this log.
+     */
     synchronized Optional<Part> since(LogPosition position, int limit) {
         read();
         if (position.epoch() != epoch || position.next() < oldest || position.next() > next) {
@@ -135,11 +138,11 @@ final class ChangeLog {
         return Optional.of(new Part(new LogPosition(epoch, position.next() + changes.size()), changes));
     }
 
-    /** Bytes of memory that the kept changes take at most. */
+    /** Returns an upper bound on the memory of the retained changes, in bytes. */
     synchronized long bytes() {
         return bytes;
     }
 
-    /** Some changes, and where to read on. */
+    /** A page of changes and the position from which to continue. */
     record Part(LogPosition next, List<LoggedChange> changes) {}
 }

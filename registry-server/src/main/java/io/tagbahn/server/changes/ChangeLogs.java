@@ -15,18 +15,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * What has changed in a node's store lately: a log of entries that come and go, and one of everything that changes an
- * answer, each of which is kept only while somebody reads it.
+ * The change logs of a node's store: one of added and removed entries, and one of all changes that affect lookups. Each
+ * is recorded only while it has readers.
  *
- * <p>The thread that writes appends and wakes nobody by itself: it asks for {@link #wake} to be called soon, so that what
- * changes in quick succession is told at once.
+ * <p>The writer thread does not wake readers itself. It requests a call of {@link #wake} soon, which batches changes
+ * that come in quick succession.
  */
 public final class ChangeLogs implements EntryListener, AutoCloseable {
 
-    /** Touches that are kept; a reader that is further behind is told to look at everything. */
+    /** Most changes retained in {@link Log#TOUCHES}; a reader that falls further behind gets a reset. */
     public static final int TOUCHES_MAX = 65_536;
 
-    /** Readers that wait; more are refused. */
+    /** Most waiting readers; further ones are rejected. */
     static final int WAITING_MAX = 10_000;
 
     private final ChangeLog entries;
@@ -37,22 +37,28 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     private volatile boolean anyWaiting;
     private boolean closed;
 
-    /** What is read. */
+    /** Selects a log. */
     public enum Log {
-        /** Entries that come and go. */
+        /** Added and removed entries. */
         ENTRIES,
-        /** Everything that changes an answer. */
+        /** All changes that affect lookup results. */
         TOUCHES
     }
 
-    /** Some changes from a position on. */
+    /**
+     * A page of changes.
+     *
+     * @param next the position from which to continue
+     * @param reset whether changes were missed, so that the reader must start over
+     */
     public record Read(LogPosition next, boolean reset, List<LoggedChange> changes) {}
 
     /**
-     * Logs without changes.
+     * Creates empty logs.
      *
-     * @param epoch differs from those of earlier processes
-     * @param entries what is kept of comings and goings; of touches as many bytes, and at most {@link #TOUCHES_MAX}
+     * @param epoch distinguishes these logs from those of earlier processes
+     * @param entries retention of {@link Log#ENTRIES}; {@link Log#TOUCHES} has the same byte limit and at most
+     *     {@link #TOUCHES_MAX} changes
      */
     public ChangeLogs(long epoch, Retention entries, LongSupplier ticker) {
         this.entries = new ChangeLog(epoch, entries, ticker);
@@ -61,7 +67,10 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         this.readCharsMax = entries.readCharsMax();
     }
 
-    /** Sets the listener for changes that a reader waits for. It must have {@link #wake} called within milliseconds. */
+    /**
+     * Sets the listener that runs when a change arrives for a waiting reader. It must arrange a call of {@link #wake}
+     * within milliseconds.
+     */
     public void onWakeNeeded(Runnable listener) {
         wakeSoon = listener;
     }
@@ -89,7 +98,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         }
     }
 
-    /** Reads on, or says where the log stands where no position is given. */
+    /** Returns the changes after a position, or only the current position if none is given. */
     public Read read(Log log, Optional<LogPosition> since, int limit) {
         ChangeLog of = log == Log.TOUCHES ? touches : entries;
         if (since.isEmpty()) {
@@ -100,12 +109,15 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
                 .orElseGet(() -> new Read(of.position(), true, List.of()));
     }
 
-    /** Characters of entries after which what is read at once ends. */
+    /** Returns the number of entry characters after which a page ends. */
     public int readCharsMax() {
         return readCharsMax;
     }
 
-    /** Completes when {@link #wake} is called next; fails with {@link NotReady} when this is closed, or {@link Overloaded} at once. */
+    /**
+     * Completes on the next {@link #wake}. Fails with {@link NotReady} when the logs are closed, or at once with
+     * {@link Overloaded} if too many readers wait.
+     */
     public CompletionStage<Boolean> next() {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         synchronized (waiting) {
@@ -114,7 +126,9 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
             }
             if (waiting.size() == WAITING_MAX) {
                 return CompletableFuture.failedFuture(new Overloaded(
-                        "too many wait for changes at this node", Signal.TRY_ELSEWHERE, Optional.empty()));
+                        "too many readers are waiting for changes (" + WAITING_MAX + "); retry on another node",
+                        Signal.TRY_ELSEWHERE,
+                        Optional.empty()));
             }
             waiting.add(woken);
             anyWaiting = true;
@@ -122,7 +136,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         return woken;
     }
 
-    /** Wakes those who wait. */
+    /** Wakes all waiting readers. */
     public void wake() {
         List<CompletableFuture<Boolean>> woken;
         synchronized (waiting) {
@@ -133,7 +147,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         woken.forEach(one -> one.complete(true));
     }
 
-    /** Tells those who wait that they wait in vain, so that nobody waits for them. */
+    /** Fails all waiting readers, so that they do not delay shutdown. */
     @Override
     public void close() {
         List<CompletableFuture<Boolean>> left;
@@ -150,7 +164,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         return new NotReady("the node is stopping", Optional.empty());
     }
 
-    /** Lets go of one that waits no longer. */
+    /** Removes a reader that has stopped waiting. */
     public void forget(CompletionStage<Boolean> one) {
         synchronized (waiting) {
             waiting.removeIf(each -> each == one);

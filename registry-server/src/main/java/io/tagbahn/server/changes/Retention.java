@@ -2,15 +2,15 @@
 package io.tagbahn.server.changes;
 
 /**
- * How much of its changes a node keeps for those who follow them, while there are any.
+ * Retention limits of a change log.
  *
- * @param changesMax of the newest; readers that are further behind begin anew
- * @param bytesMax of memory that these take
- * @param readCharsMax characters of entries after which an answer ends
+ * @param changesMax most retained changes; a reader that falls further behind must start over
+ * @param bytesMax most memory for the retained changes
+ * @param readCharsMax number of entry characters after which a response ends
  */
 public record Retention(int changesMax, long bytesMax, int readCharsMax) {
 
-    /** A large part of a message, with room for the slowest spelling of a character and for what is beside the entries. */
+    /** Response bytes budgeted per character, enough for its longest encoding and for the fields around the entries. */
     private static final int ANSWER_BYTES_PER_CHAR = 8;
 
     public Retention {
@@ -19,14 +19,14 @@ public record Retention(int changesMax, long bytesMax, int readCharsMax) {
         atLeastOne("readCharsMax", readCharsMax);
     }
 
-    /** @param answerBytesMax bytes of an answer */
+    /** Creates limits for responses of at most {@code answerBytesMax} bytes. */
     public static Retention of(int changesMax, long bytesMax, int answerBytesMax) {
         return new Retention(changesMax, bytesMax, Math.max(1, answerBytesMax / ANSWER_BYTES_PER_CHAR));
     }
 
     private static void atLeastOne(String name, long value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " " + value + " < 1");
+            throw new IllegalArgumentException(name + " must be at least 1, got " + value);
         }
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What has changed in a node's store lately, for those who follow it. */
+/** Bounded logs of recent changes to a node's store, which feed watches and catalog readers. */
 @NullMarked
 package io.tagbahn.server.changes;
 

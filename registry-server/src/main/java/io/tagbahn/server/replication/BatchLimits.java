@@ -11,24 +11,24 @@ import io.tagbahn.server.store.Utf8;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** How much of what nodes tell each other goes into one message, by bounds on the bytes that it takes there. */
+/** Upper bounds on encoded sizes, used to split replication traffic into messages. */
 public final class BatchLimits {
 
-    /** Numbers and the heads of fields around a change, in any protocol of Thrift. */
+    /** Numbers and field headers of a change, in any Thrift protocol. */
     private static final long CHANGE_BYTES = 80;
 
-    /** Numbers and the heads of fields of a verdict. */
+    /** Numbers and field headers of a health verdict. */
     private static final long VERDICT_BYTES = 28;
 
-    /** Numbers and the heads of fields of a holding. */
+    /** Numbers and field headers of an instance digest. */
     private static final long HOLDING_BYTES = 48;
 
-    /** The length of a text before it. */
+    /** The length prefix of a string. */
     private static final long TEXT_BYTES = 5;
 
     private BatchLimits() {}
 
-    /** A bound on the bytes of a change. */
+    /** Returns an upper bound on the encoded size of a change. */
     public static long bytesOf(Change change) {
         if (change instanceof Change.RecordCopy copy) {
             return CHANGE_BYTES
@@ -62,17 +62,17 @@ public final class BatchLimits {
         return VERDICT_BYTES + Utf8.length(verdict.reason());
     }
 
-    /** A bound on the bytes of an instance's id. */
+    /** Returns an upper bound on the encoded size of an instance id. */
     public static long bytesOf(InstanceId id) {
         return TEXT_BYTES + Utf8.length(id.value());
     }
 
-    /** A bound on the bytes of a holding. */
+    /** Returns an upper bound on the encoded size of an instance digest. */
     public static long bytesOf(InstanceDigest holding) {
         return HOLDING_BYTES + Utf8.length(holding.id().value());
     }
 
-    /** The first ones, as many as a message may hold; one at least, where there are any. */
+    /** Returns the longest prefix that fits into one message; at least one element unless the list is empty. */
     public static <T> List<T> first(List<T> all, int most, long bytesMax, ToLongFunction<? super T> bytesOf) {
         long bytes = 0;
         int count = 0;

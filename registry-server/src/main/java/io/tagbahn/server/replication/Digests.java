@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hashes by which one node compares its instances with others on one ring, bucket by bucket. They are kept, and worked
- * out anew for instances that have changed: the tags of all others are not read again, however much is written beside them.
+ * The per-bucket digests that a node compares with other nodes in anti-entropy, for one ring.
  *
- * <p>Tombstones are not in them, since those end by themselves. For the writer of the store.
+ * <p>They are updated incrementally: only changed instances are hashed again, and heartbeats change nothing. The cache
+ * costs about 140 bytes per instance. Tombstones are not included, because they expire by themselves. Confined to the
+ * store's writer.
  */
 public final class Digests {
 
@@ -32,23 +33,24 @@ public final class Digests {
     private final ExpectedCopies shares;
     private final long[] versions = new long[Buckets.COUNT];
     private final int[] misplaced = new int[Buckets.COUNT];
-    /** By bucket. */
+    /** Indexed by bucket. */
     private final List<Map<InstanceId, Counted>> counted = Stream.<Map<InstanceId, Counted>>generate(
                     () -> new HashMap<>(0))
             .limit(Buckets.COUNT)
             .toList();
-    /** What a node should hold of instances of which this one is the home of a rank. */
+    /** Digests of what a node should store, of the instances whose home of the given rank is this node. */
     private final Map<Ranked, long[]> expected = new HashMap<>();
-    /** What this node holds of instances of which a node is the home of a rank. */
+    /** Digests of what this node stores, of the instances whose home of the given rank is the given node. */
     private final Map<Ranked, long[]> actual = new HashMap<>();
 
     private record Ranked(String node, int rank) {}
 
     /**
-     * One version of an instance as it counts in the hashes. In arrays, as there is one for each instance.
+     * The contribution of one version of an instance to the digests. It uses arrays to save memory, as there is one per
+     * instance.
      *
-     * @param kind of what this node holds of it; null where that is nothing that it should
-     * @param nodes that should hold something of it, and the {@code hashes} of that; none where this one is no home
+     * @param kind the kind of copy that this node stores; null if it stores nothing that it should
+     * @param nodes the nodes that should store a copy, parallel to {@code hashes}; empty unless this node is a home
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Counted(
@@ -71,18 +73,18 @@ public final class Digests {
         }
     }
 
-    /** Those of a store in which nothing was written yet. */
+    /** Creates the digests of an empty store. */
     public Digests(String self, ExpectedCopies shares) {
         this.self = self;
         this.shares = shares;
     }
 
-    /** What they go by. */
+    /** Returns the placement on which the digests are based. */
     public ExpectedCopies shares() {
         return shares;
     }
 
-    /** Brings a bucket up to date. */
+    /** Updates the digests of a bucket from the store. */
     public void refresh(RegistrationStore store, int bucket, Now now) {
         if (versions[bucket] == store.version(bucket)) {
             return;
@@ -127,7 +129,7 @@ public final class Digests {
                                 .toArray());
     }
 
-    /** @param sign 1 adds an instance to the hashes of its bucket, -1 takes it out */
+    /** Adds an instance to its bucket's digests if {@code sign} is 1, or subtracts it if {@code sign} is -1. */
     private void count(InstanceId id, Counted instance, int sign) {
         int bucket = Buckets.of(id);
         List<String> homes = shares.homes(id);
@@ -143,7 +145,7 @@ public final class Digests {
         misplaced[bucket] += instance.isInPlace() ? 0 : sign;
     }
 
-    /** What {@link #expected(String, int, int)} is the hash of. */
+    /** Returns the instance digests that make up {@link #expected(String, int, int)}. */
     public List<InstanceDigest> expectedHoldings(String node, int rank, int bucket) {
         List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
@@ -155,7 +157,7 @@ public final class Digests {
         return holdings;
     }
 
-    /** What {@link #actual(String, int, int)} is the hash of. */
+    /** Returns the instance digests that make up {@link #actual(String, int, int)}. */
     public List<InstanceDigest> actualHoldings(String home, int rank, int bucket) {
         List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
@@ -170,12 +172,14 @@ public final class Digests {
         digests.computeIfAbsent(of, unused -> new long[Buckets.COUNT])[bucket] += hash;
     }
 
-    /** The hash of what a node should hold of instances of which this one is the home of a rank. */
+    /**
+     * Returns the digest of what {@code node} should store, of the instances whose home of this rank is the local node.
+     */
     public long expected(String node, int rank, int bucket) {
         return at(expected.get(new Ranked(node, rank)), bucket);
     }
 
-    /** The hash of what this node holds of instances of which another is the home of a rank. */
+    /** Returns the digest of what the local node stores, of the instances whose home of this rank is {@code home}. */
     public long actual(String home, int rank, int bucket) {
         return at(actual.get(new Ranked(home, rank)), bucket);
     }
@@ -184,7 +188,10 @@ public final class Digests {
         return hashes == null ? 0 : hashes[bucket];
     }
 
-    /** Whether this node holds something in a bucket that it should not, or lacks the record of something there. */
+    /**
+     * Returns whether a bucket has data that this node should not store, or postings whose record it should have and
+     * lacks.
+     */
     public boolean hasMisplaced(int bucket) {
         return misplaced[bucket] > 0;
     }

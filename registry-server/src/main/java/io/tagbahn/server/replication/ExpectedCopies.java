@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What each node should hold of an instance, worked out from its record. */
+/** Derives from an instance's record the copy that each node should store. */
 public final class ExpectedCopies {
 
     private final Owners owners;
@@ -25,10 +25,10 @@ public final class ExpectedCopies {
     }
 
     /**
-     * What one node should be told of an instance that is held here; absent where it is none of its business.
+     * Returns the copy of a local instance to send to a node; empty if the node should store none.
      *
-     * @param home whether this node is told of changes of the record
-     * @param isTold whether this node is told of changes under an entry: what it holds under others may be outdated
+     * @param home whether the local node receives writes to the record
+     * @param isTold whether the local node receives writes to an entry; its postings under other entries may be stale
      */
     public Optional<Change> copyFor(String node, InstanceSnapshot held, boolean home, Predicate<String> isTold) {
         if (held.home() && owners.homes(held.id()).contains(node)) {
@@ -44,7 +44,7 @@ public final class ExpectedCopies {
                         held.instance(), entries, held.generation(), held.word(), held.origin(), held.verdict()));
     }
 
-    /** What one node has to be told so that it holds its share of a record and no more. */
+    /** Returns the change that makes a node store exactly its part of a record. */
     public Change shareOf(String node, InstanceSnapshot record) {
         if (owners.homes(record.id()).contains(node)) {
             return record(record);
@@ -58,7 +58,7 @@ public final class ExpectedCopies {
                 record.verdict());
     }
 
-    /** The record with what is left of its lease. */
+    /** Returns a copy of the full record, with its remaining lease time. */
     public static Change.RecordCopy record(InstanceSnapshot held) {
         return new Change.RecordCopy(
                 held.instance(),
@@ -81,7 +81,7 @@ public final class ExpectedCopies {
         return owned;
     }
 
-    /** What all nodes should hold of a record, by node. */
+    /** Returns the digest of the copy that each node should store, by node id. */
     public Map<String, InstanceDigest> expected(InstanceSnapshot record) {
         Collection<String> homes = owners.homes(record.id());
         Map<String, Long> sums = new LinkedHashMap<>();
@@ -100,8 +100,8 @@ public final class ExpectedCopies {
     }
 
     /**
-     * What a node does hold, of what it should: entries that it doesn't own don't count, nor does a record of which it
-     * is no home.
+     * Returns the digest of a node's copy. It ignores entries that the node does not own, and the record unless the
+     * node is a home.
      */
     public Optional<InstanceDigest> actual(String node, InstanceSnapshot held) {
         boolean home = held.home() && owners.homes(held.id()).contains(node);
@@ -130,12 +130,12 @@ public final class ExpectedCopies {
         return new InstanceDigest(held.id(), held.generation(), kind, ContentHash.mixed(hash, postedSum));
     }
 
-    /** The nodes that should know of a deregistration: the homes, which would bring the instance back otherwise. */
+    /** Returns the nodes that need a tombstone: the homes, which would otherwise restore the instance. */
     public Collection<String> expected(Tombstone tombstone) {
         return owners.homes(tombstone.id());
     }
 
-    /** A deregistration as something that a node holds; how long it is remembered is its own affair. */
+    /** Returns the digest of a tombstone. It excludes the remaining lifetime, which differs between nodes. */
     public static InstanceDigest holding(Tombstone tombstone) {
         return new InstanceDigest(
                 tombstone.id(), tombstone.generation(), InstanceDigest.Kind.TOMBSTONE, tombstone.generation());
@@ -149,18 +149,18 @@ public final class ExpectedCopies {
         return sum;
     }
 
-    /** The homes of an instance, by their ranks. */
+    /** Returns the homes of an instance in rank order. */
     List<String> homes(InstanceId id) {
         return List.copyOf(owners.homes(id));
     }
 
-    /** Whether a node holds the record exactly if it is a home, and posts nothing that it doesn't own. */
+    /** Returns whether a node has the record if and only if it is a home, and has no posting that it does not own. */
     boolean isInPlace(String node, InstanceSnapshot held) {
         return held.home() == isHome(node, held.id())
                 && ownedBy(node, held.posted()).size() == held.posted().size();
     }
 
-    /** Whether a node is the home of this rank, 0 being the first. */
+    /** Returns whether a node is the instance's home of this rank; the first home has rank 0. */
     public boolean isHome(String node, int rank, InstanceId id) {
         return owners.homes(id).stream()
                 .skip(rank)
@@ -169,12 +169,12 @@ public final class ExpectedCopies {
                 .isPresent();
     }
 
-    /** Whether a node is one of the homes. */
+    /** Returns whether a node is one of the instance's homes. */
     public boolean isHome(String node, InstanceId id) {
         return owners.homes(id).contains(node);
     }
 
-    /** The hash by which a holding counts in its bucket. */
+    /** Returns the contribution of an instance digest to its bucket's digest. */
     public static long inBucket(InstanceDigest holding) {
         return ContentHash.mixed(ContentHash.of(holding.id().value()), holding.hash());
     }

@@ -13,13 +13,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that nodes could not be told of, to be told later; the newest of each instance.
+ * The queue for hinted handoff: changes that could not be delivered, the newest per node and instance. Thread-safe.
  *
- * <p>They are a shortcut: what doesn't fit, or is too old, is found by comparison all the same.
+ * <p>Hints are only an optimization. Anti-entropy repairs whatever is evicted or expires.
  */
 public final class Hints {
 
-    /** Entries of all changes for one node together, for each change that may be kept: what bounds the memory. */
+    /** Average entries allowed per hint; this bounds the memory used for one node. */
     private static final int ENTRIES_PER_HINT = 50;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -32,19 +32,21 @@ public final class Hints {
     private record Hint(Change change, long sinceNanos) {}
 
     /**
-     * @param perNodeMax changes kept for one node; the oldest give way
-     * @param keptNanos how long a change is kept
+     * Creates an empty queue.
+     *
+     * @param perNodeMax most hints per node; the oldest are evicted
+     * @param keptNanos how long a hint is valid
      */
     public Hints(int perNodeMax, long keptNanos) {
         if (perNodeMax < 1) {
-            throw new IllegalArgumentException("perNodeMax " + perNodeMax + " < 1");
+            throw new IllegalArgumentException("perNodeMax must be at least 1, got " + perNodeMax);
         }
         this.perNodeMax = perNodeMax;
         this.entriesPerNodeMax = (long) perNodeMax * ENTRIES_PER_HINT;
         this.keptNanos = keptNanos;
     }
 
-    /** Those for one node, oldest first. */
+    /** The hints for one node, oldest first. */
     private static final class NodeHints {
         private final LinkedHashMap<InstanceId, Hint> hints = new LinkedHashMap<>();
         private long entries;
@@ -83,7 +85,10 @@ public final class Hints {
         }
     }
 
-    /** Whether what is known tells more than what comes: calls may end in another order than they were decided in. */
+    /**
+     * Returns whether the queued change supersedes the new one. Sends can fail in a different order than their writes
+     * were applied.
+     */
     private static boolean stands(Change known, Change coming) {
         if (known.generation() != coming.generation()) {
             return known.generation() > coming.generation();
@@ -97,7 +102,8 @@ public final class Hints {
         if (byContent != 0) {
             return byContent > 0;
         }
-        return entries(known) > entries(coming); // parts of one generation, of which later ones hold the earlier
+        return entries(known) > entries(coming); // within one generation, later changes contain the entries of earlier
+        // ones
     }
 
     private static Instance instance(Change change) {
@@ -118,10 +124,11 @@ public final class Hints {
     }
 
     /**
-     * Takes out what is kept for a node, the oldest first, as it is to be sent now.
+     * Removes and returns the oldest hints for a node, with their waiting time deducted from their leases. Expired
+     * hints are dropped.
      *
-     * @param most changes
-     * @param bytesMax of a message; one change alone may take more
+     * @param most most changes to return
+     * @param bytesMax message size limit; a single change may exceed it
      */
     public synchronized List<Change> take(String node, int most, long bytesMax, long nowNanos) {
         NodeHints of = byNode.get(node);
@@ -150,7 +157,7 @@ public final class Hints {
         return taken;
     }
 
-    /** Forgets nodes that are gone. */
+    /** Drops the hints of all nodes except these. */
     public synchronized void keepOnly(Set<String> nodes) {
         byNode.keySet().retainAll(nodes);
     }

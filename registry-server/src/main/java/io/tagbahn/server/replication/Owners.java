@@ -4,12 +4,12 @@ package io.tagbahn.server.replication;
 import io.tagbahn.model.InstanceId;
 import java.util.Collection;
 
-/** Which nodes are to hold what, as one node sees it at one moment. */
+/** A snapshot of data placement, as one node sees it. */
 public interface Owners {
 
-    /** The homes of an instance, first home first. */
+    /** Returns the homes of an instance in rank order. */
     Collection<String> homes(InstanceId id);
 
-    /** The owners of an entry. */
+    /** Returns the owners of an entry. */
     Collection<String> owners(String entry);
 }

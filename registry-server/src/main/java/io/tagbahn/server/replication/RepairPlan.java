@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is to be done about one node that doesn't hold what it should.
+ * The anti-entropy actions for one node whose data differs from what it should store.
  *
- * @param send instances of which it has to be told
- * @param fetch instances of which it may know more
- * @param doubted what it holds of instances that aren't known to their first home
+ * @param send instances to send to the node
+ * @param fetch instances for which the node may have newer data
+ * @param doubted the node's copies of instances that their first home does not know
  */
 public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<InstanceDigest> doubted) {
 
@@ -24,11 +24,11 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
     }
 
     /**
-     * Works it out.
+     * Computes a plan.
      *
-     * @param expected what it should hold
-     * @param actual what it says that it holds
-     * @param most instances that one repair takes up; the others are for the next
+     * @param expected what the node should store
+     * @param actual what the node reports
+     * @param most most instances in one plan; the rest wait for the next round
      */
     public static RepairPlan of(List<InstanceDigest> expected, List<InstanceDigest> actual, int most) {
         Map<InstanceId, InstanceDigest> there = new HashMap<>();
@@ -49,7 +49,7 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
                     && does.generation() == should.generation()
                     && does.kind() == InstanceDigest.Kind.RECORD
                     && should.kind() == InstanceDigest.Kind.RECORD) {
-                // Parts of one generation unite: each may know of parts that the other doesn't.
+                // Records of one generation are united, and each side may have tags that the other lacks.
                 send.add(should.id());
                 fetch.add(should.id());
             } else {
@@ -70,7 +70,7 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
         return new RepairPlan(send, fetch, doubted);
     }
 
-    /** A deregistration stands over its own generation. */
+    /** A deregistration wins over a registration of the same generation. */
     private static boolean isNewer(InstanceDigest does, InstanceDigest should) {
         return does.generation() > should.generation()
                 || (does.generation() == should.generation()

@@ -12,38 +12,43 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choice of each key's owners on a ring, an immutable snapshot.
+ * Zone-aware replica placement: chooses the owners of each key on a ring. Immutable and thread-safe.
  *
- * <p>The owners are different members, first of all of different zones: round the ring from the key's hash, members of
- * zones that have no owner yet are taken until there are enough or no zone is left, then the nearest others. A member
- * of unknown zone shares its zone with nobody.
+ * <p>The owners are distinct members. Walking clockwise from the key's hash, a first pass picks members of zones that
+ * have no owner yet, until there are enough owners or no zone is left. A second pass adds the nearest remaining
+ * members. A member without a zone counts as a zone of its own. The owners for k replicas are a prefix of the owners
+ * for k + 1.
  */
 public final class Placement {
 
-    /** Most owners of a key. */
+    /** Highest replication factor. */
     public static final int REPLICAS_MAX = 64;
 
     private final Ring ring;
     private final int replicas;
-    /** Arcs of the same owners share their list: in a small cluster there are few, and they stay in the processor's cache. */
+    /** Interns owner lists. A small cluster has few distinct ones, so they stay in the CPU cache. */
     private final Map<List<String>, List<String>> distinct = new ConcurrentHashMap<>();
 
     /**
-     * Made when the first key's owners are asked for, since many rings pass unasked while nodes join. Of any thread: an
-     * immutable list is seen whole or not at all, and two threads work out the same.
+     * Allocated on the first lookup, since many rings are never queried while nodes join. The race is benign: the lists
+     * are immutable, and all threads compute the same ones.
      */
     private volatile @Nullable List<String> @Nullable [] ownersByPoint;
 
-    /** @param replicas owners of each key, as far as there are members */
+    /**
+     * Creates a placement.
+     *
+     * @param replicas owners per key; a ring with fewer members uses all of them
+     */
     public Placement(Ring ring, int replicas) {
         if (replicas < 1 || replicas > REPLICAS_MAX) {
-            throw new IllegalArgumentException("replicas " + replicas + " is not within 1.." + REPLICAS_MAX);
+            throw new IllegalArgumentException("replicas must be between 1 and " + REPLICAS_MAX + ", got " + replicas);
         }
         this.ring = ring;
         this.replicas = replicas;
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of a type with parameters
+    @SuppressWarnings({"unchecked", "rawtypes"}) // generic array creation
     private static @Nullable List<String>[] lists(int count) {
         return new List[count];
     }
@@ -56,7 +61,7 @@ public final class Placement {
         return replicas;
     }
 
-    /** The ids of the members that own a key, the first owner first; empty where the ring is. */
+    /** Returns the ids of a key's owners in preference order; empty if the ring is empty. */
     public List<String> owners(CharSequence key) {
         if (ring.isEmpty()) {
             return List.of();
@@ -64,7 +69,7 @@ public final class Placement {
         return ownersAt(ring.firstPoint(Ring.hash(key)));
     }
 
-    /** The owners of the arc that ends in a point, worked out when they are asked for first. */
+    /** Returns the owners of the arc that ends at a point, computing them on first use. */
     private List<String> ownersAt(int point) {
         @Nullable List<String>[] byPoint = ownersByPoint;
         if (byPoint == null) {
@@ -84,12 +89,12 @@ public final class Placement {
         return known;
     }
 
-    /** Whether each member owns every key, as in small clusters. */
+    /** Returns whether every member owns every key, as in small clusters. */
     public boolean isAllOwnAll() {
         return replicas >= ring.size();
     }
 
-    /** Whether a member is among the owners of a key. */
+    /** Returns whether a member is among the owners of a key. */
     public boolean owns(String id, CharSequence key) {
         if (isAllOwnAll()) {
             return ring.contains(id);
@@ -97,13 +102,13 @@ public final class Placement {
         return !ring.isEmpty() && ownersAt(ring.firstPoint(Ring.hash(key))).contains(id);
     }
 
-    /** The owners of the arc that ends in a point. */
+    /** Returns the member indexes of the owners of the arc that ends at a point. */
     private int[] places(int first) {
         int[] chosen = new int[Math.min(replicas, ring.size())];
         int count = 0;
         int points = ring.pointCount();
         int zonesLeft = ring.zones();
-        // Without zones, any member will do at once.
+        // Without zones, skip the first pass.
         boolean anyZone = zonesLeft == 0;
         for (int pass = anyZone ? 1 : 0; pass < 2 && count < chosen.length; pass++) {
             for (int i = 0; i < points && count < chosen.length; i++) {
@@ -146,7 +151,7 @@ public final class Placement {
         return false;
     }
 
-    /** Whether each key has an owner among these members. */
+    /** Returns whether every key has an owner among these members. */
     public boolean coversAll(Set<String> usable) {
         for (int point = 0; point < ring.pointCount(); point++) {
             boolean covered = false;
@@ -161,10 +166,11 @@ public final class Placement {
     }
 
     /**
-     * A small set of members that together own every key, for questions about all keys: members of {@code preferred}
-     * as far as they serve as well as others.
+     * Returns a small set of members that together own every key, for scatter-gather queries (greedy set cover). Almost
+     * any k members share some key, so the result has about n - k + 1 of n members for k replicas.
      *
-     * @param usable ids of the members that may be asked; keys that none of them owns are left out
+     * @param usable ids of the members that may be queried; keys that none of them owns stay uncovered
+     * @param preferred ids of the members that win ties
      */
     public Set<String> cover(Set<String> usable, Set<String> preferred) {
         int points = ring.pointCount();
@@ -194,7 +200,9 @@ public final class Placement {
         return cover;
     }
 
-    /** Gains only shrink as the cover grows, so a member whose last known gain is too small needs no new look. */
+    /**
+     * Lazy greedy step: gains only shrink as the cover grows, so a member whose last gain is below the best is skipped.
+     */
     private int mostGaining(BitSet[] owned, BitSet missing, int[] gains, Set<String> usable, Set<String> preferred) {
         int best = -1;
         for (int i = 0; i < owned.length; i++) {

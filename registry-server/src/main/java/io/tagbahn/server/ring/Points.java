@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.Queue;
 
 /**
- * Points on the circle in their order, and for each the place of the member that holds it among the members in the order
- * of their ids, which is the order of points that coincide.
+ * Sorted points on the ring, each with the index of its member. Members are indexed in id order, which also orders
+ * equal points.
  */
 final class Points {
 
@@ -36,13 +36,14 @@ final class Points {
         return holders[place];
     }
 
-    /** The points of one member, given in any order. */
+    /** Creates the points of one member from hashes in any order. */
     static Points of(int holder, long[] points) {
         long[] at = new long[points.length];
         for (int i = 0; i < at.length; i++) {
             at[i] = points[i] ^ Long.MIN_VALUE;
         }
-        // Of numbers, not of objects: many members that come at once have many thousand points.
+        // Sort primitives with the sign bit flipped instead of boxing them: many members can join at once, with
+        // thousands of points.
         Arrays.sort(at);
         for (int i = 0; i < at.length; i++) {
             at[i] ^= Long.MIN_VALUE;
@@ -52,7 +53,7 @@ final class Points {
         return new Points(at, holders);
     }
 
-    /** All of them; no member has points in two. */
+    /** Merges all parts. No member may have points in two of them. */
     static Points merged(Collection<Points> parts) {
         Queue<Points> left = new ArrayDeque<>(parts);
         while (left.size() > 1) {
@@ -62,10 +63,10 @@ final class Points {
     }
 
     /**
-     * The points of those members that stay.
+     * Returns the points of the remaining members.
      *
-     * @param places new place of each member, negative where it doesn't stay
-     * @param count of the points that are left
+     * @param places the new index of each member; negative if it is removed
+     * @param count the number of remaining points
      */
     Points kept(int[] places, int count) {
         long[] keptAt = new long[count];
@@ -81,7 +82,7 @@ final class Points {
         return new Points(keptAt, keptHolders);
     }
 
-    /** The first point at or after a hash, or as many as there are. */
+    /** Returns the index of the first point at or after a hash, or {@link #count} if there is none. */
     int firstFrom(long hash) {
         int low = 0;
         int high = at.length;
@@ -96,7 +97,7 @@ final class Points {
         return low;
     }
 
-    /** These and the others, of which no member has points here. */
+    /** Merges these points with those of other members. */
     Points with(Points others) {
         if (others.at.length == 0) {
             return this;

@@ -15,15 +15,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The points of all members' virtual nodes on a circle of 64-bit numbers, an immutable snapshot.
+ * An immutable consistent-hash ring: the virtual nodes (points) of all members on a circle of 64-bit numbers.
  *
- * <p>A key belongs to the first point at or after its hash. A member has points in proportion to its weight; the
- * first points stay where they are when the weight changes, so that only the share that changes moves. Points that
- * coincide are ordered by their members' ids, in the order of UTF-16 code units, and stay when the other one goes.
+ * <p>A key belongs to the first point at or after its hash. A point is XXH64 of its index, seeded with XXH64 of the
+ * member's id. A member's number of points is proportional to its weight; a change of weight only adds or removes its
+ * last points, so only that share of the keys moves. Equal points are ordered by member id, in UTF-16 order, and each
+ * survives the removal of the other.
  */
 public final class Ring {
 
-    /** Points of a member of usual weight; shares deviate by about 1/sqrt(points). */
+    /**
+     * Points of a member with the default weight. Shares deviate by about 1/sqrt(points): 4.4% here, for 6 MB at 1,000
+     * members. Twice the points would gain only 1.3 percentage points.
+     */
     public static final int POINTS_USUAL = 512;
 
     private static final Comparator<RingMember> BY_ID = Comparator.comparing(RingMember::id);
@@ -33,14 +37,14 @@ public final class Ring {
     private final int pointsUsual;
     private final SortedMap<String, RingMember> byId;
 
-    /** In the order of their ids. */
+    /** Sorted by id. */
     private final RingMember[] members;
 
     private final Points points;
 
     private final int zones;
     private final boolean unzoned;
-    /** Of each member; counted when somebody asks. */
+    /** The share of each member, computed on first use. */
     private volatile double @Nullable [] shares;
 
     private Ring(int pointsUsual, SortedMap<String, RingMember> byId, Points points) {
@@ -60,44 +64,49 @@ public final class Ring {
         return empty(POINTS_USUAL);
     }
 
-    /** @param pointsUsual points of a member of usual weight; all nodes have to use the same */
+    /**
+     * Returns an empty ring.
+     *
+     * @param pointsUsual points of a member with the default weight; must be the same on all nodes
+     */
     public static Ring empty(int pointsUsual) {
         if (pointsUsual < 1 || pointsUsual > 65_536) {
-            throw new IllegalArgumentException("pointsUsual " + pointsUsual + " is not within 1..65536");
+            throw new IllegalArgumentException("pointsUsual must be between 1 and 65536, got " + pointsUsual);
         }
         return new Ring(pointsUsual, new TreeMap<>(), Points.NONE);
     }
 
-    /** The ring of these members. */
+    /** Returns the ring of these members. */
     public static Ring of(Collection<RingMember> members) {
         return of(POINTS_USUAL, members);
     }
 
-    /** The ring of these members, with another number of points. */
+    /** Returns the ring of these members, with a custom number of points. */
     public static Ring of(int pointsUsual, Collection<RingMember> members) {
         return merged(empty(pointsUsual), byId(members));
     }
 
-    /** A ring of given points, one for each unit of weight: for points that coincide, which hashes hardly ever do. */
+    /** Builds a ring from explicit points, to test equal points, which hashing almost never produces. */
     static Ring ofPoints(Map<String, long[]> pointsById) {
         TreeMap<String, RingMember> byId = new TreeMap<>();
         List<Points> all = new ArrayList<>();
         for (Map.Entry<String, long[]> entry : new TreeMap<>(pointsById).entrySet()) {
             all.add(Points.of(byId.size(), entry.getValue()));
-            // Of so many points that the members are taken to be unchanged when others come or go.
+            // The weight must match the number of points, so that the member counts as unchanged when others are added
+            // or removed.
             int weight = entry.getValue().length * RingMember.WEIGHT_USUAL;
             byId.put(entry.getKey(), new RingMember(entry.getKey(), Optional.empty(), weight));
         }
         return new Ring(1, byId, Points.merged(all));
     }
 
-    /** The ring of these members, which costs less the fewer of them differ from this one's. */
+    /** Returns the ring of these members, reusing the points of those that are unchanged. */
     public Ring withMembers(Collection<RingMember> newMembers) {
         SortedMap<String, RingMember> changed = byId(newMembers);
         return changed.equals(byId) ? this : merged(this, changed);
     }
 
-    /** Whether these are its members. */
+    /** Returns whether the ring has exactly these members. */
     public boolean isOf(Collection<RingMember> others) {
         return byId(others).equals(byId);
     }
@@ -106,13 +115,13 @@ public final class Ring {
         TreeMap<String, RingMember> byId = new TreeMap<>();
         for (RingMember member : members) {
             if (byId.put(member.id(), member) != null) {
-                throw new IllegalArgumentException("two members of id " + member.id());
+                throw new IllegalArgumentException("duplicate member id " + member.id());
             }
         }
         return byId;
     }
 
-    /** This ring with a member more, or with another weight or zone of one that is there. */
+    /** Returns this ring with a member added, or with a new weight or zone for an existing member. */
     public Ring with(RingMember member) {
         if (member.equals(byId.get(member.id()))) {
             return this;
@@ -122,7 +131,7 @@ public final class Ring {
         return merged(this, changed);
     }
 
-    /** This ring without a member. */
+    /** Returns this ring without a member. */
     public Ring without(String id) {
         if (!byId.containsKey(id)) {
             return this;
@@ -132,7 +141,7 @@ public final class Ring {
         return merged(this, changed);
     }
 
-    /** Keeps the points of members that stay as they are, and merges those of new ones between them. */
+    /** Reuses the points of unchanged members and merges in those of the others. */
     private static Ring merged(Ring old, SortedMap<String, RingMember> byId) {
         RingMember[] members = byId.values().toArray(RingMember[]::new);
         int[] places = new int[old.members.length];
@@ -165,7 +174,7 @@ public final class Ring {
         return (int) Math.max(1, Math.round((double) pointsUsual * member.weight() / RingMember.WEIGHT_USUAL));
     }
 
-    /** The members, in the order of their ids. */
+    /** Returns the members, sorted by id. */
     public List<RingMember> members() {
         return List.of(members);
     }
@@ -186,17 +195,17 @@ public final class Ring {
         return members.length;
     }
 
-    /** How many zones are known. */
+    /** Returns the number of distinct zones. */
     int zones() {
         return zones;
     }
 
-    /** Whether the zone of some member is unknown. */
+    /** Returns whether any member has no zone. */
     boolean hasUnzoned() {
         return unzoned;
     }
 
-    /** The ids of all members, in their order. */
+    /** Returns the sorted ids of all members. */
     public Set<String> ids() {
         return Collections.unmodifiableSet(byId.keySet());
     }
@@ -214,21 +223,24 @@ public final class Ring {
     }
 
     /**
-     * Where a key is on the circle. Its text has been hashed already, or will be, by the tables that it is looked up in:
-     * what a string keeps of that is mixed, and the text isn't gone through once more. Keys of which the 32 bits of
-     * {@link String#hashCode} are alike have the same owners.
+     * Returns a key's position on the ring. It mixes the cached {@link String#hashCode}, which hash tables need anyway,
+     * because hashing the full text again would be a noticeable part of a large registration. Keys with the same hash
+     * code have the same owners.
      */
     static long hash(CharSequence key) {
         return XxHash64.hash((long) key.toString().hashCode(), KEY_SEED);
     }
 
-    /** The first point at or after a hash, round the circle; the ring must not be empty. */
+    /** Returns the first point at or after a hash, wrapping around. The ring must not be empty. */
     int firstPoint(long hash) {
         int first = points.firstFrom(hash);
         return first == points.count() ? 0 : first;
     }
 
-    /** The share of all hashes, 0..1, whose first owner is this member; 0 where it isn't on the ring. */
+    /**
+     * Returns the fraction of the hash space, from 0 to 1, whose first owner is this member; 0 if it is not on the
+     * ring.
+     */
     public double share(String id) {
         RingMember member = byId.get(id);
         if (member == null) {
@@ -248,7 +260,7 @@ public final class Ring {
         }
         double[] counted = new double[members.length];
         for (int i = 0; i < points.count(); i++) {
-            // The arc from the point before, unsigned and round the circle.
+            // The arc from the previous point, unsigned and wrapping around.
             counted[points.holder(i)] += arc(points.at(i == 0 ? points.count() - 1 : i - 1), points.at(i));
         }
         return counted;

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * A node on the ring.
  *
- * @param id orders nodes whose points coincide
- * @param zone where it stands, if that is known; owners of one key are taken from different zones
- * @param weight its share in relation to others, 1..10,000; 100 is usual
+ * @param id the node id; it also orders equal points
+ * @param zone the node's zone, if known; the owners of a key are spread over zones
+ * @param weight relative share of the ring, from 1 to 10,000; the default is 100
  */
 public record RingMember(String id, Optional<String> zone, int weight) {
 
@@ -17,10 +17,10 @@ public record RingMember(String id, Optional<String> zone, int weight) {
 
     public RingMember {
         if (id.isEmpty()) {
-            throw new IllegalArgumentException("empty id");
+            throw new IllegalArgumentException("id must not be empty");
         }
         if (weight < 1 || weight > WEIGHT_MAX) {
-            throw new IllegalArgumentException("weight " + weight + " is not within 1.." + WEIGHT_MAX);
+            throw new IllegalArgumentException("weight must be between 1 and " + WEIGHT_MAX + ", got " + weight);
         }
     }
 }

@@ -2,7 +2,7 @@
 package io.tagbahn.server.ring;
 
 /**
- * XXH64 of a text's UTF-16 code units in little-endian order, so that no bytes have to be made of it first.
+ * XXH64 over the UTF-16LE code units of a string, computed without encoding it to bytes.
  *
  * <p>Source: xxHash fast digest algorithm, specification 0.1.1, Y. Collet.
  */

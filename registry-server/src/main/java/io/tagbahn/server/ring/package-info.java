@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who owns which key: consistent hashing with virtual nodes, and the choice of a key's replicas on the ring.
+ * Key ownership: consistent hashing with virtual nodes, and zone-aware replica placement.
  *
- * <p>Pure values: the same members give the same owners everywhere, whatever the order in which they came.
+ * <p>All types are immutable values. The same members give the same owners on every node, in whatever order they
+ * joined.
+ *
+ * <p>The alternatives fit less well: rendezvous hashing visits every node for every key, jump hash cannot remove an
+ * arbitrary node, and bounded loads need agreement on the loads.
  *
  * <p>Source: Karger et al., "Consistent Hashing and Random Trees" (STOC 1997).
  */

@@ -18,15 +18,16 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.slf4j.LoggerFactory;
 
 /**
- * Datagrams under AES-256-GCM: a byte of the form, 12 bytes of nonce, the packet encrypted, 16 bytes of tag.
+ * Encrypts datagrams with AES-256-GCM. The format is {@code 0xE1 | 12-byte nonce | ciphertext | 16-byte tag}.
  *
- * <p>The associated data are the first byte and the cluster's name, so that two clusters with one key don't hear each
- * other. The first key of the ring seals, all of them open.
+ * <p>The associated data is the first byte and the cluster name, so two clusters that share a key reject each other's
+ * packets. The first key of the key ring encrypts; all keys are tried for decryption.
  *
- * <p>A nonce never comes again under one key: its first 8 bytes are drawn at random by each process at its start, and
- * anew when its counter is used up; its last 4 bytes count the packets. Two of n processes in the life of a key have
- * the same 8 bytes with a probability below n² / 2^65: 3 in 10^8 for a million starts. The receiver takes the same two
- * parts for sender and number, and takes no packet twice.
+ * <p>A nonce is an 8-byte random prefix and a 4-byte packet counter. Each process picks a prefix at startup and
+ * whenever the counter is exhausted. Among n prefixes under one key, the probability of a collision is below n² / 2^65,
+ * or 3 in 10^8 for a million starts. Fully random nonces would allow only 2^32 packets per key (NIST SP 800-38D), which
+ * 1,000 idle members send in a week, and a counter on disk could be lost. The receiver uses prefix and counter as
+ * sender and sequence number for replay protection.
  */
 public final class AesGcmPackets extends PacketCipher {
 
@@ -34,10 +35,10 @@ public final class AesGcmPackets extends PacketCipher {
     static final int TAG_BYTES = 16;
     static final int OVERHEAD_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
 
-    /** Longer ones are not looked at: members send up to 1,400 bytes. */
+    /** Longer datagrams are dropped without decryption; members send at most 1,400 bytes. */
     static final int SEALED_BYTES_MAX = 2_048;
 
-    /** Packets under one draw of the nonce's first bytes. */
+    /** Highest counter value under one nonce prefix. */
     private static final long COUNTER_MAX = 0xFFFF_FFFFL;
 
     private final Supplier<List<SecretKey>> keys;
@@ -51,16 +52,16 @@ public final class AesGcmPackets extends PacketCipher {
     private long counter;
 
     /**
-     * A seal of a process that has just begun.
+     * Creates a cipher with a new nonce prefix.
      *
-     * @param keys those that hold at the moment, the one in use first
-     * @param random cryptographically strong
+     * @param keys supplies the current key ring, primary key first
+     * @param random must be cryptographically strong
      */
     public AesGcmPackets(Supplier<List<SecretKey>> keys, String cluster, RandomGenerator random, LongSupplier ticker) {
         this(keys, cluster, random, ticker, 0);
     }
 
-    /** @param counter how many packets count as sent before */
+    /** Starts the packet counter at {@code counter}, for tests. */
     AesGcmPackets(
             Supplier<List<SecretKey>> keys, String cluster, RandomGenerator random, LongSupplier ticker, long counter) {
         this.keys = keys;
@@ -79,7 +80,7 @@ public final class AesGcmPackets extends PacketCipher {
         try {
             return Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM, which every Java has to have", e);
+            throw new IllegalStateException("this JVM does not provide AES-GCM", e);
         }
     }
 
@@ -105,7 +106,7 @@ public final class AesGcmPackets extends PacketCipher {
             sealing.updateAAD(associated);
             sealing.doFinal(packet, 0, packet.length, sealed, 1 + NONCE_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a packet of " + packet.length + " bytes can't be sealed", e);
+            throw new IllegalStateException("cannot encrypt a packet of " + packet.length + " bytes", e);
         }
         return sealed;
     }
@@ -114,8 +115,8 @@ public final class AesGcmPackets extends PacketCipher {
     public Optional<byte[]> open(byte[] bytes) {
         if (bytes.length < OVERHEAD_BYTES || bytes.length > SEALED_BYTES_MAX || bytes[0] != SEALED) {
             count(PacketCounter.UNSEALED);
-            warning.warn("datagrams come in that are not encrypted and were dropped:"
-                    + " from a node without cluster.keys-dir, or a stranger?");
+            warning.warn("dropping unencrypted datagrams; the sender is a node without "
+                    + "cluster.keys-dir or is not a cluster member");
             return Optional.empty();
         }
         Optional<byte[]> packet = keys.get().stream()
@@ -124,8 +125,8 @@ public final class AesGcmPackets extends PacketCipher {
                 .findFirst();
         if (packet.isEmpty()) {
             count(PacketCounter.UNOPENED);
-            warning.warn("datagrams come in that no key in cluster.keys-dir opens:"
-                    + " from a node with other keys or of another cluster, or a stranger?");
+            warning.warn("dropping datagrams that no key in cluster.keys-dir decrypts; the sender "
+                    + "has other keys or is not a member of this cluster");
             return packet;
         }
         ByteBuffer nonce = ByteBuffer.wrap(bytes, 1, NONCE_BYTES);
@@ -145,7 +146,7 @@ public final class AesGcmPackets extends PacketCipher {
         } catch (AEADBadTagException e) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a packet of " + bytes.length + " bytes can't be opened", e);
+            throw new IllegalStateException("cannot decrypt a packet of " + bytes.length + " bytes", e);
         }
     }
 }

@@ -4,7 +4,10 @@ package io.tagbahn.server.security;
 import io.tagbahn.net.BadPem;
 import java.nio.file.Path;
 
-/** The files of keys and certificates are not all there, not readable, or don't belong together; the message says what. */
+/**
+ * Thrown if key or certificate files are missing, unreadable or do not match. The message names the file and the
+ * problem.
+ */
 public final class BadKeys extends Exception {
 
     private static final long serialVersionUID = 1L;

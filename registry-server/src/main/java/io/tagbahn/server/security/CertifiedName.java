@@ -11,25 +11,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a certificate says of its holder: a node of a cluster, or any node of it.
+ * The identity in a node certificate: one node of a cluster, or any of its nodes.
  *
- * <p>It stands in the certificate as a subject alternative name, a URI {@code tagbahn:CLUSTER/NODE} with both parts
- * percent-encoded; {@code *} stands for any node.
+ * <p>It is stored as a subject alternative name, the URI {@code tagbahn:CLUSTER/NODE} with both parts percent-encoded.
+ * The node {@code *} is a wildcard.
  *
- * @param cluster its name
- * @param node id of the node; absent where the certificate suits any
+ * @param cluster the cluster name
+ * @param node the node id; absent for the wildcard
  */
 public record CertifiedName(String cluster, Optional<String> node) {
 
     private static final String SCHEME = "tagbahn:";
 
-    /** Stands for any node; no id of one. */
+    /** The wildcard that matches any node; not a valid node id. */
     public static final String ANY = "*";
 
-    /** Of subject alternative names, RFC 5280, 4.2.1.6: uniformResourceIdentifier. */
+    /** The subject alternative name type uniformResourceIdentifier (RFC 5280, 4.2.1.6). */
     private static final int URI = 6;
 
-    /** Whether a node of this id may use the certificate. */
+    /** Returns whether a node with this id may use the certificate. */
     public boolean suits(String id) {
         return node.isEmpty() || node.get().equals(id);
     }
@@ -39,7 +39,7 @@ public record CertifiedName(String cluster, Optional<String> node) {
                 + node.map(CertifiedName::encoded).orElse(ANY);
     }
 
-    /** The name in the certificate; empty where there is none, or not one alone. */
+    /** Returns the identity in a certificate; empty unless it has exactly one. */
     public static Optional<CertifiedName> in(X509Certificate certificate) {
         Collection<List<?>> names;
         try {
@@ -70,7 +70,7 @@ public record CertifiedName(String cluster, Optional<String> node) {
                     ? Optional.empty()
                     : Optional.of(new CertifiedName(cluster, node.equals(ANY) ? Optional.empty() : Optional.of(node)));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // percent signs that encode nothing
+            return Optional.empty(); // malformed percent-encoding
         }
     }
 

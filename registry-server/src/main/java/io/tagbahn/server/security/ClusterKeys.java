@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of a node that runs: read from its directory at the start, and again whenever a file there has changed.
+ * The keys of a running node, loaded from its key directory at startup and reloaded whenever a file changes.
  *
- * <p>Files that can't be used, as while they are being replaced, leave the keys that held before in place.
+ * <p>If the files are unusable, for example while they are being replaced, the previous keys stay in use. A certificate
+ * is loaded only with its matching key, so the files can be replaced one at a time.
  */
 public final class ClusterKeys implements AutoCloseable {
 
@@ -51,34 +52,37 @@ public final class ClusterKeys implements AutoCloseable {
         this.clock = clock;
         this.state = state();
         this.keys = NodeKeys.read(directory, cluster, node);
-        tell("uses");
+        tell("loaded");
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.daemon("keys-watch"));
     }
 
     /**
-     * Reads the directory, and goes on looking whether it changes.
+     * Loads the keys and starts polling the directory for changes.
      *
      * @param node id of the node that uses the keys
-     * @throws BadKeys where a file is missing or damaged, or the certificate is not for this node
+     * @throws BadKeys if a file is missing or corrupt, or the certificate is not for this node
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // it ends with its executor
+    @SuppressWarnings("FutureReturnValueIgnored") // the task ends with its executor
     public static ClusterKeys open(Path directory, String cluster, String node, InstantSource clock) throws BadKeys {
         ClusterKeys opened = new ClusterKeys(directory, cluster, node, clock);
         opened.watch.scheduleWithFixedDelay(opened::refresh, POLL.toMillis(), POLL.toMillis(), TimeUnit.MILLISECONDS);
         return opened;
     }
 
-    /** Takes up what has changed; callable at any time. */
+    /** Reloads the keys if their files have changed. Thread-safe. */
     synchronized void refresh() {
         String now = state();
         if (!now.equals(state)) {
             try {
                 keys = NodeKeys.read(directory, cluster, node);
                 reloads.increment();
-                tell("now uses");
+                tell("reloaded");
             } catch (BadKeys | RuntimeException e) {
                 reloadsFailed.increment();
-                log.warn("node {} keeps the keys that it has: {}", node, String.valueOf(e.getMessage()));
+                log.warn(
+                        "node {} cannot reload its keys and keeps the current ones: {}",
+                        node,
+                        String.valueOf(e.getMessage()));
             }
             state = now;
         }
@@ -91,8 +95,8 @@ public final class ClusterKeys implements AutoCloseable {
         if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryToldAt.plus(Duration.ofDays(1)))) {
             expiryToldAt = now;
             log.warn(
-                    "the certificate of node {} ends at {}: 'tagbahn keys rotate' makes new ones, else no connection"
-                            + " between nodes can be opened from then on",
+                    "the certificate of node {} expires at {}; run 'tagbahn keys rotate' before "
+                            + "then, or nodes cannot open connections to each other",
                     node,
                     ends);
         }
@@ -105,7 +109,7 @@ public final class ClusterKeys implements AutoCloseable {
     private void tell(String uses) {
         NodeKeys current = keys;
         log.info(
-                "node {} {} the keys in {}: certificate {} until {}, {} for datagrams, {} in use",
+                "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}",
                 node,
                 uses,
                 directory,
@@ -115,42 +119,46 @@ public final class ClusterKeys implements AutoCloseable {
                 fingerprint(current.packets().get(0)));
     }
 
-    /** Tells keys apart without giving anything of them away. */
+    /** Returns a short hash that identifies a key without revealing it. */
     private static String fingerprint(SecretKey key) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
             return HexFormat.of().formatHex(hash, 0, 4);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256, which every Java has to have", e);
+            throw new IllegalStateException("this JVM does not provide SHA-256", e);
         }
     }
 
-    /** The keys for datagrams that hold at the moment, the one in use first. */
+    /** Returns the current gossip keys, primary key first. */
     List<SecretKey> packetKeys() {
         return keys.packets();
     }
 
-    /** A seal for the datagrams of this process. */
+    /** Creates a cipher for this process's datagrams. */
     public PacketCipher packets(RandomGenerator random, LongSupplier ticker) {
         return new AesGcmPackets(this::packetKeys, cluster, random, ticker);
     }
 
-    /** The side that takes connections of other nodes. */
+    /** Returns the server side of TLS between nodes. */
     public TlsProvider accepting() {
         return new PeerTls(() -> keys.context(), false, cluster, Optional.empty());
     }
 
-    /** The side that connects to a node, where its id is known. */
+    /**
+     * Returns the client side of TLS between nodes.
+     *
+     * @param expected id of the node to connect to, if known
+     */
     public TlsProvider connecting(Optional<String> expected) {
         return new PeerTls(() -> keys.context(), true, cluster, expected);
     }
 
-    /** How often changed files were taken up since the start. */
+    /** Returns the number of successful reloads. */
     public long reloads() {
         return reloads.sum();
     }
 
-    /** How often changed files could not be used. */
+    /** Returns the number of failed reloads. */
     public long reloadsFailed() {
         return reloadsFailed.sum();
     }

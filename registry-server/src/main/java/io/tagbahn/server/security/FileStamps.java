@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
-/** What files look like from outside, so that a change of one is seen without reading it. */
+/** Detects changes to files from their attributes, without reading them. */
 final class FileStamps {
 
     private FileStamps() {}
 
-    /** Enough to see a change: that of a moment ago may have the time of the one before, so sizes count as well. */
+    /**
+     * Returns the files' modification times, sizes and identities. Time alone could miss two writes in quick
+     * succession.
+     */
     static String of(List<Path> files) {
         StringBuilder state = new StringBuilder();
         for (Path each : files) {

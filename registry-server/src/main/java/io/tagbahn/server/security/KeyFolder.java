@@ -23,25 +23,30 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The folder from which an operator hands out a cluster's keys: {@code authority}, which stays, {@code every-node} for
- * nodes of any id, and {@code nodes/ID} for those that have a certificate of their own.
+ * The directory from which an operator distributes a cluster's keys. {@code authority} contains the CA and stays with
+ * the operator, {@code every-node} is for nodes with any id, and {@code nodes/ID} is for a node with its own
+ * certificate.
  *
- * <p>Keys and authority are changed in three steps, so that at each of them nodes that have got the files already and
- * nodes that haven't understand each other. A step that was interrupted is done again by the next call.
+ * <p>The wildcard certificate is the default, since all nodes share the gossip keys anyway. A single shared secret
+ * instead of these files would put the CA key on every node, leave certificates unable to identify nodes, and require
+ * issuing certificates at run time.
+ *
+ * <p>Rotation takes three steps (trust the new keys, use them, drop the old ones), so that nodes with and without the
+ * latest files can always communicate. The next call repeats an interrupted step.
  */
 public final class KeyFolder {
 
-    /** What was done last. */
+    /** The last completed step of a rotation. */
     public enum Step {
-        /** Nothing is being changed. */
+        /** No rotation is in progress. */
         AT_REST,
-        /** New keys and authority are known to nodes besides the old ones, which are in use. */
+        /** The new gossip key and CA are trusted; the old ones are still in use. */
         ADDED,
-        /** The new ones are in use, the old ones still known. */
+        /** The new gossip key and CA are in use; the old ones are still trusted. */
         SWITCHED
     }
 
-    /** Handed out to nodes of any id. */
+    /** The directory for nodes with any id. */
     private static final String EVERY_NODE = "every-node";
 
     private static final String NODES = "nodes";
@@ -64,11 +69,11 @@ public final class KeyFolder {
     }
 
     /**
-     * Makes the keys of a cluster.
+     * Generates the keys of a cluster.
      *
-     * @param nodes ids of those that get certificates of their own; where there are none, one certificate serves all
-     * @param random cryptographically strong
-     * @throws FileAlreadyExistsException where the folder holds keys
+     * @param nodes ids of the nodes that get their own certificate; if empty, one wildcard certificate is created
+     * @param random must be cryptographically strong
+     * @throws FileAlreadyExistsException if the directory already contains keys
      */
     public static KeyFolder create(Path folder, String cluster, List<String> nodes, RandomGenerator random)
             throws IOException {
@@ -78,7 +83,7 @@ public final class KeyFolder {
         }
         makePrivate(folder);
         makePrivate(folder.resolve(AUTHORITY));
-        Files.deleteIfExists(keys.authority(STORE)); // of an attempt that was interrupted
+        Files.deleteIfExists(keys.authority(STORE)); // left by an interrupted attempt
         Keytool.authority(keys.authority(STORE), NOW, cluster);
         keys.put(keys.authority(NodeKeys.PACKET_KEYS), keys.newPacketKey());
         keys.put(keys.authority(CLUSTER), cluster);
@@ -91,7 +96,11 @@ public final class KeyFolder {
         return keys;
     }
 
-    /** @throws NoSuchFileException where the folder holds no keys */
+    /**
+     * Opens an existing key directory.
+     *
+     * @throws NoSuchFileException if it contains no keys
+     */
     public static KeyFolder open(Path folder, RandomGenerator random) throws IOException {
         KeyFolder keys = new KeyFolder(folder, random);
         if (!Files.exists(keys.authority(CLUSTER))) {
@@ -100,13 +109,15 @@ public final class KeyFolder {
         return keys;
     }
 
-    /** What a node of this id is to be given: its own keys where it has some, else those for every node. */
+    /** Returns the directory to give to a node: its own if it has one, otherwise {@code every-node}. */
     public Path of(String node) {
         Path own = folder.resolve(NODES).resolve(node);
         return Files.exists(own) ? own : folder.resolve(EVERY_NODE);
     }
 
-    /** Makes a certificate for one more node, or for any node. */
+    /**
+     * Issues a certificate for a node, or a wildcard certificate if {@code node} is empty, and returns its directory.
+     */
     public Path add(Optional<String> node) throws IOException {
         Path target = node.map(id -> folder.resolve(NODES).resolve(id)).orElse(folder.resolve(EVERY_NODE));
         if (node.isPresent()) {
@@ -118,7 +129,7 @@ public final class KeyFolder {
         return target;
     }
 
-    /** The folders to hand out. */
+    /** Returns the directories to distribute. */
     public List<Path> handedOut() throws IOException {
         List<Path> all = new ArrayList<>();
         if (Files.exists(folder.resolve(EVERY_NODE))) {
@@ -132,7 +143,9 @@ public final class KeyFolder {
         return all;
     }
 
-    /** Goes on to the next step and answers which it is; all folders have to reach their nodes before the one after. */
+    /**
+     * Performs and returns the next rotation step. Distribute all directories to their nodes before calling it again.
+     */
     public Step rotate() throws IOException {
         Step done = switch (step()) {
             case AT_REST -> addNext();
@@ -157,7 +170,7 @@ public final class KeyFolder {
         if (authorities().size() == 1) {
             Keytool.authority(authority(STORE), NEXT, text(authority(CLUSTER)));
         }
-        // One that is in use is left from a rotation that was interrupted at its very end.
+        // A next key equal to the current one is left over from a rotation that was interrupted at its very end.
         if (!Files.exists(authority(NEXT_PACKET_KEY))
                 || text(authority(NEXT_PACKET_KEY)).equals(text(authority(NodeKeys.PACKET_KEYS)))) {
             put(authority(NEXT_PACKET_KEY), newPacketKey());
@@ -182,11 +195,11 @@ public final class KeyFolder {
         } catch (GeneralSecurityException e) {
             throw new IOException(authority(STORE) + ": " + e, e);
         }
-        // The step is kept after this, so that an interrupted one finds the key here and does the same again.
+        // The caller saves the step afterwards, so an interrupted run still finds the next key and repeats this.
         return Step.AT_REST;
     }
 
-    /** Puts what all nodes share into a folder. */
+    /** Writes the files that all nodes share into a directory. */
     private void publish(Path target, Step step) throws IOException {
         String now = text(authority(NodeKeys.PACKET_KEYS));
         String ring = now;
@@ -206,7 +219,9 @@ public final class KeyFolder {
         certify(target, step() == Step.SWITCHED ? NEXT : NOW, node);
     }
 
-    /** With a copy of the authority's store, which then holds the node's key as well, for a moment. */
+    /**
+     * Issues a certificate in a temporary copy of the CA's key store, because keytool adds the node's key to the store.
+     */
     private void certify(Path target, String signer, Optional<String> node) throws IOException {
         Path copy = authority("making.p12");
         Files.copy(authority(STORE), copy, StandardCopyOption.REPLACE_EXISTING);
@@ -223,7 +238,7 @@ public final class KeyFolder {
         }
     }
 
-    /** Certificates of the authority that is in use, and of the next one. */
+    /** Returns the certificates of the current CA and, during a rotation, the next one. */
     private List<Certificate> authorities() throws IOException {
         try {
             KeyStore store = load(authority(STORE));
@@ -267,7 +282,7 @@ public final class KeyFolder {
         try {
             return Step.valueOf(text(file));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is damaged: it names no step", e);
+            throw new IOException(file + " is corrupt: it does not name a rotation step", e);
         }
     }
 
@@ -291,7 +306,7 @@ public final class KeyFolder {
         return Files.readString(file, StandardCharsets.UTF_8).strip();
     }
 
-    /** As a whole and for the owner alone, so that a node never reads half a file. */
+    /** Writes a file atomically, so that a node never reads a partial one, and readable only by its owner. */
     private void put(Path file, String text) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(fresh);

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Java's own tool for certificates, which every Java of this version or later brings along. */
+/** Runs the JDK's {@code keytool} to create certificates, which avoids a dependency on Bouncy Castle. */
 final class Keytool {
 
-    /** Guards nothing: the files that it opens are their owner's alone. */
+    /** Not a secret: file permissions protect the key stores. */
     static final String PASSWORD = "tagbahn-keys";
 
     private static final int DAYS = 3_650;
@@ -21,14 +21,14 @@ final class Keytool {
 
     private Keytool() {}
 
-    /** Makes a key pair with a certificate that it has signed itself. */
+    /** Generates a CA key pair with a self-signed certificate. */
     static void authority(Path store, String alias, String cluster) throws IOException {
         List<String> line = new ArrayList<>(pair(store, alias, "Authority of " + cluster));
         line.addAll(List.of("-ext", "bc:critical=ca:true,pathlen:0", "-ext", "ku:critical=keyCertSign"));
         run(line);
     }
 
-    /** Makes a key pair with a certificate of the authority, which is in the same store. */
+    /** Generates a key pair with a certificate signed by a CA in the same key store. */
     static void certified(Path store, String alias, String signer, CertifiedName name) throws IOException {
         List<String> line =
                 new ArrayList<>(pair(store, alias, name.node().orElse("Any node") + " of " + name.cluster()));
@@ -38,7 +38,7 @@ final class Keytool {
     }
 
     private static List<String> pair(Path store, String alias, String subject) {
-        // Valid since yesterday: clocks differ.
+        // Backdated by a day to tolerate clock skew.
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair",
@@ -64,7 +64,10 @@ final class Keytool {
                 "CN=" + commonName(subject));
     }
 
-    /** For people; what counts is the alternative name. A common name has 64 characters at most. */
+    /**
+     * Builds the common name, which is informational and limited to 64 characters. Only the alternative name is
+     * verified.
+     */
     private static String commonName(String subject) {
         String plain = subject.replaceAll("[^A-Za-z0-9 ._-]", "_");
         return plain.substring(0, Math.min(64, plain.length()));
@@ -72,7 +75,7 @@ final class Keytool {
 
     private static void run(List<String> line) throws IOException {
         List<String> quick = new ArrayList<>(line);
-        // It is over before the second compiler would pay.
+        // keytool exits before the optimizing compiler would pay off.
         quick.add(1, "-J-XX:TieredStopAtLevel=1");
         Path output = Files.createTempFile("keytool", ".txt");
         try {
@@ -83,7 +86,7 @@ final class Keytool {
             process.getOutputStream().close();
             if (!process.waitFor(RUN_SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException("keytool has not ended within " + RUN_SECONDS_MAX + " s");
+                throw new IOException("keytool did not finish within " + RUN_SECONDS_MAX + " s");
             }
             if (process.exitValue() != 0) {
                 String said =
@@ -92,7 +95,7 @@ final class Keytool {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while making keys", e);
+            throw new IOException("interrupted while generating keys", e);
         } finally {
             Files.deleteIfExists(output);
         }

@@ -19,12 +19,12 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLContext;
 
 /**
- * The keys of one node as they lay in its directory at a moment, checked to belong together.
+ * A validated snapshot of a node's key directory.
  *
- * @param packets for datagrams, the one in use first
- * @param name what the node's certificate says it is
- * @param certificate the node's own
- * @param context of the TLS of both sides
+ * @param packets the gossip keys, primary key first
+ * @param name the identity in the node's certificate
+ * @param certificate the node's certificate
+ * @param context the TLS context for both client and server side
  */
 record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate certificate, SSLContext context) {
 
@@ -34,22 +34,22 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
     static final String PRIVATE_KEY = "node.key";
     static final List<String> FILES = List.of(PACKET_KEYS, AUTHORITIES, CERTIFICATE, PRIVATE_KEY);
 
-    /** Keys in a ring; a rotation needs two. */
+    /** Most keys in a key ring; a rotation needs two. */
     static final int PACKET_KEYS_MAX = 4;
 
     private static final int PACKET_KEY_BYTES = 32;
-    private static final String REMEDY = "'tagbahn keys init' makes all of them";
+    private static final String REMEDY = "run 'tagbahn keys init' to create the key files";
 
     NodeKeys {
         packets = List.copyOf(packets);
     }
 
     /**
-     * Reads a directory.
+     * Loads a key directory.
      *
-     * @param cluster whose certificate the node has to have
+     * @param cluster the cluster that the certificate must name
      * @param node id of the node
-     * @throws BadKeys where a file is missing or damaged, or the certificate is not for this node
+     * @throws BadKeys if a file is missing or corrupt, or the certificate is not for this node
      */
     static NodeKeys read(Path directory, String cluster, String node) throws BadKeys {
         try {
@@ -64,13 +64,13 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
         List<X509Certificate> chain = Pem.certificates(file, REMEDY);
         X509Certificate own = chain.get(0);
         CertifiedName name = CertifiedName.in(own)
-                .orElseThrow(
-                        () -> new BadKeys(file, "the certificate names no node: it has no URI tagbahn:CLUSTER/NODE"));
+                .orElseThrow(() -> new BadKeys(
+                        file, "the certificate does not identify a node: it has no URI tagbahn:CLUSTER/NODE"));
         if (!name.cluster().equals(cluster)) {
-            throw new BadKeys(file, "is for cluster '" + name.cluster() + "', and cluster.name is '" + cluster + "'");
+            throw new BadKeys(file, "is for cluster '" + name.cluster() + "', but cluster.name is '" + cluster + "'");
         }
         if (!name.suits(node)) {
-            throw new BadKeys(file, "is for node " + name.node().orElse("") + ", and this one is " + node);
+            throw new BadKeys(file, "is for node " + name.node().orElse("") + ", but this node is " + node);
         }
         try {
             own.checkValidity();
@@ -96,21 +96,22 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
             }
         }
         if (keys.isEmpty() || keys.size() > PACKET_KEYS_MAX) {
-            throw new BadKeys(file, keys.size() + " keys; 1.." + PACKET_KEYS_MAX + " are legal, one a line");
+            throw new BadKeys(
+                    file, "must contain between 1 and " + PACKET_KEYS_MAX + " keys, one per line, got " + keys.size());
         }
         return keys;
     }
 
-    /** The text is secret: no message repeats it. */
+    /** Parses one key. The text is secret and must not appear in messages. */
     private static SecretKey packetKey(Path file, String text) throws BadKeys {
         byte[] key;
         try {
             key = Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new BadKeys(file, "a line is no base64");
+            throw new BadKeys(file, "a line is not valid Base64");
         }
         if (key.length != PACKET_KEY_BYTES) {
-            throw new BadKeys(file, "a key has " + key.length + " bytes, not " + PACKET_KEY_BYTES);
+            throw new BadKeys(file, "a key must be " + PACKET_KEY_BYTES + " bytes, got " + key.length);
         }
         return new SecretKeySpec(key, "AES");
     }

@@ -7,10 +7,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What datagrams between members go through before they are sent, and after they came; one thread uses it. */
+/** Encrypts outgoing and decrypts incoming gossip datagrams. Confined to one thread. */
 public abstract sealed class PacketCipher permits AesGcmPackets, PlainPackets {
 
-    /** First byte of a sealed packet; plain ones begin with the version of their own format, which is another. */
+    /**
+     * First byte of an encrypted packet. A plaintext packet starts with its protocol version, which is never this
+     * value.
+     */
     static final byte SEALED = (byte) 0xE1;
 
     private final Map<PacketCounter, LongAdder> counts = new EnumMap<>(PacketCounter.class);
@@ -21,19 +24,19 @@ public abstract sealed class PacketCipher permits AesGcmPackets, PlainPackets {
         }
     }
 
-    /** Bytes that sealing adds to a packet. */
+    /** Returns the number of bytes that encryption adds to a packet. */
     public abstract int overheadBytes();
 
     public abstract byte[] seal(byte[] packet);
 
-    /** The packet, or nothing where it is to be dropped, which is counted. */
+    /** Returns the decrypted packet, or empty if it must be dropped. Both outcomes are counted. */
     public abstract Optional<byte[]> open(byte[] bytes);
 
     final void count(PacketCounter counter) {
         Objects.requireNonNull(counts.get(counter)).increment();
     }
 
-    /** Callable from any thread. */
+    /** Returns the value of a counter. Thread-safe. */
     public final long counted(PacketCounter counter) {
         return Objects.requireNonNull(counts.get(counter)).sum();
     }

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-/** What becomes of datagrams on their way to the membership machine. */
+/** The outcomes of decrypting an incoming gossip datagram. */
 public enum PacketCounter {
-    /** Opened and handed on; where there are no keys, handed on as they are. */
+    /** Accepted: decrypted, or passed through if the node has no keys. */
     TAKEN,
-    /** Sealed, but by no key that this node has, for another cluster, or changed on the way: dropped. */
+    /** Dropped: encrypted with an unknown key or for another cluster, or modified in transit. */
     UNOPENED,
-    /** Not sealed where they have to be, or garbage: dropped. */
+    /** Dropped: not encrypted although encryption is required, or malformed. */
     UNSEALED,
-    /** Sealed, where this node has no keys: dropped. */
+    /** Dropped: encrypted, but this node has no keys. */
     SEALED_ELSEWHERE,
-    /** Opened before, or too old to tell: dropped. */
+    /** Dropped: a replay, or too old for the replay window. */
     REPLAYED
 }

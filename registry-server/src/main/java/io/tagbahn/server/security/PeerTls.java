@@ -14,10 +14,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * TLS 1.3 between nodes, in which both sides show a certificate of the cluster's authority.
+ * Mutual TLS 1.3 between nodes, with certificates issued by the cluster's CA.
  *
- * <p>Checked besides: that it names this cluster, so that clusters may share an authority; and, where a node calls one
- * that it knows, that the certificate is that node's or any node's.
+ * <p>The certificate must also name this cluster, so clusters can share a CA. When a node connects to a known member,
+ * the certificate must name that member or be a wildcard. Addresses are not checked, since they change and prove
+ * nothing.
+ *
+ * <p>Sessions are never resumed, so every connection is checked against the current keys.
  */
 final class PeerTls implements TlsProvider {
 
@@ -29,7 +32,11 @@ final class PeerTls implements TlsProvider {
     private final String cluster;
     private final Optional<String> expected;
 
-    /** @param expected id of the node at the other side, where it is known */
+    /**
+     * Creates one side of the connection.
+     *
+     * @param expected id of the remote node, if known
+     */
     PeerTls(Supplier<SSLContext> context, boolean client, String cluster, Optional<String> expected) {
         this.context = context;
         this.client = client;
@@ -51,17 +58,17 @@ final class PeerTls implements TlsProvider {
     public String admit(SSLSession session) throws SSLException {
         Certificate[] chain = session.getPeerCertificates();
         if (chain.length == 0 || !(chain[0] instanceof X509Certificate certificate)) {
-            throw new SSLPeerUnverifiedException("no certificate");
+            throw new SSLPeerUnverifiedException("the peer presented no certificate");
         }
         CertifiedName name = CertifiedName.in(certificate)
                 .orElseThrow(() -> new SSLPeerUnverifiedException(
-                        "the certificate of " + certificate.getSubjectX500Principal() + " names no node"));
+                        "the certificate of " + certificate.getSubjectX500Principal() + " does not identify a node"));
         if (!name.cluster().equals(cluster)) {
-            throw new SSLPeerUnverifiedException("the certificate " + name + " is of another cluster than " + cluster);
+            throw new SSLPeerUnverifiedException("the certificate " + name + " is not for cluster " + cluster);
         }
         if (expected.isPresent() && !name.suits(expected.get())) {
             throw new SSLPeerUnverifiedException(
-                    "the certificate " + name + " is not of node " + expected.get() + ", which was to be reached");
+                    "the certificate " + name + " is not for the expected node " + expected.get());
         }
         return name.node().orElse(CertifiedName.ANY);
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 
-/** Datagrams as they are, where nodes talk without keys. */
+/** Passes datagrams through unencrypted, for clusters without keys. */
 public final class PlainPackets extends PacketCipher {
 
     private final RateLimitedLog warning;
@@ -30,7 +30,7 @@ public final class PlainPackets extends PacketCipher {
     public Optional<byte[]> open(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] == SEALED) {
             count(PacketCounter.SEALED_ELSEWHERE);
-            warning.warn("encrypted datagrams come in, and this node has no keys: is cluster.keys-dir missing here?");
+            warning.warn("dropping encrypted datagrams because this node has no keys; set cluster.keys-dir");
             return Optional.empty();
         }
         count(PacketCounter.TAKEN);

@@ -29,16 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS on the ports that clients use: 1.3 and 1.2, with a certificate from files that may be replaced while the node runs.
+ * TLS 1.3 and 1.2 for the client-facing ports, with a certificate that can be replaced while the node runs.
  *
- * <p>A new certificate holds for connections that are opened from then on. Files that can't be used, as while they are
- * being replaced, leave what held before in place and are told of once. {@link #refresh()} looks at them.
+ * <p>{@link #refresh()} checks the files for changes. A new certificate applies to new connections. If the files are
+ * unusable, for example while they are being replaced, the previous certificate stays in use and one warning is logged.
  */
 public final class ReloadingTls implements TlsProvider {
 
     private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    private static final String REMEDY = "tls.cert, tls.key and tls.client-ca name the files of TLS";
+    private static final String REMEDY = "check the settings tls.cert, tls.key and tls.client-ca";
 
     private static final Logger log = LoggerFactory.getLogger(ReloadingTls.class);
 
@@ -56,10 +56,14 @@ public final class ReloadingTls implements TlsProvider {
         this.clock = clock;
         this.stamps = FileStamps.of(files.all());
         this.held = read();
-        tell("clients see");
+        tell("loaded");
     }
 
-    /** @throws BadKeys where a file is missing or damaged, or they don't belong together */
+    /**
+     * Loads the certificate and key.
+     *
+     * @throws BadKeys if a file is missing or corrupt, or the files do not match
+     */
     public static ReloadingTls open(TlsFiles files, InstantSource clock) throws BadKeys {
         return new ReloadingTls(files, clock);
     }
@@ -85,7 +89,8 @@ public final class ReloadingTls implements TlsProvider {
             TrustManager[] trust = files.clientAuthorities().isPresent()
                     ? Pem.trustManagers(
                             Pem.certificates(files.clientAuthorities().get(), REMEDY))
-                    : Pem.trustManagers(List.of(chain.get(chain.size() - 1))); // nobody is asked for one
+                    : Pem.trustManagers(
+                            List.of(chain.get(chain.size() - 1))); // unused: clients are not asked for a certificate
             SSLContext context = SSLContext.getInstance("TLS");
             KeyManager[] own = Pem.keyManagers(key, chain);
             context.init(own, trust, new SecureRandom());
@@ -96,7 +101,7 @@ public final class ReloadingTls implements TlsProvider {
         }
     }
 
-    /** Takes up files that have changed; to be called every few seconds, not on an event loop. */
+    /** Reloads the files if they have changed. Call every few seconds, but not on an event loop. */
     public synchronized void refresh() {
         String now = FileStamps.of(files.all());
         if (!now.equals(stamps)) {
@@ -104,9 +109,11 @@ public final class ReloadingTls implements TlsProvider {
             try {
                 held = read();
                 reloads++;
-                tell("clients now see");
+                tell("reloaded");
             } catch (BadKeys | RuntimeException e) {
-                log.warn("clients still see the certificate from before: {}", String.valueOf(e.getMessage()));
+                log.warn(
+                        "cannot reload the TLS certificate; keeping the current one: {}",
+                        String.valueOf(e.getMessage()));
             }
         }
         noteExpiry();
@@ -118,7 +125,7 @@ public final class ReloadingTls implements TlsProvider {
         if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryToldAt.plus(Duration.ofDays(1)))) {
             expiryToldAt = now;
             log.warn(
-                    "the certificate in {} ends at {}: replace it, the node takes it up by itself",
+                    "the certificate in {} expires at {}; replace the file, and the node will reload it",
                     files.certificate(),
                     ends);
         }
@@ -127,24 +134,24 @@ public final class ReloadingTls implements TlsProvider {
     private void tell(String what) {
         X509Certificate certificate = held.certificate();
         log.info(
-                "{} the certificate of {} in {}, until {}",
+                "{} the TLS certificate of {} from {}, valid until {}",
                 what,
                 certificate.getSubjectX500Principal(),
                 files.certificate(),
                 certificate.getNotAfter().toInstant());
     }
 
-    /** When the certificate that clients see ends. */
+    /** Returns when the current certificate expires. */
     public Instant expiresAt() {
         return held.certificate().getNotAfter().toInstant();
     }
 
-    /** How often changed files were taken up since the start. */
+    /** Returns the number of successful reloads. */
     public long reloads() {
         return reloads;
     }
 
-    /** The engine for a new connection of a client, with what holds now; cheap, may be called on an event loop. */
+    /** Creates the engine for a new client connection with the current certificate. Cheap enough for an event loop. */
     @Override
     public SSLEngine newEngine() {
         SSLEngine engine = held.context().createSSLEngine();
@@ -157,7 +164,7 @@ public final class ReloadingTls implements TlsProvider {
         return engine;
     }
 
-    /** Whom a client's certificate names; empty where none is asked for. */
+    /** Returns the subject of the client's certificate, or an empty string if client certificates are not required. */
     @Override
     public String admit(SSLSession session) throws SSLException {
         if (files.clientAuthorities().isEmpty()) {
@@ -165,12 +172,12 @@ public final class ReloadingTls implements TlsProvider {
         }
         Certificate[] chain = session.getPeerCertificates();
         if (chain.length == 0 || !(chain[0] instanceof X509Certificate certificate)) {
-            throw new SSLPeerUnverifiedException("no certificate");
+            throw new SSLPeerUnverifiedException("the client presented no certificate");
         }
         return certificate.getSubjectX500Principal().getName();
     }
 
-    /** The side of a node that asks another one's public port for the address of its port for members. */
+    /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
     public TlsProvider seeking() {
         return SeedTls.of(() -> held.seeking());
     }

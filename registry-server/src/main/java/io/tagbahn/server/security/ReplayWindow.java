@@ -5,17 +5,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The packets of each sender that were opened: a window of numbers below the highest one, as in IPsec (RFC 4303,
- * 3.4.3). What is behind it is taken for old.
+ * Replay protection: a sliding window of sequence numbers per sender, as in IPsec (RFC 4303, 3.4.3). Packets older than
+ * the window are rejected.
  *
- * <p>Only packets that a key has opened are noted, so that strangers can't fill it.
+ * <p>Each update is gossiped a limited number of times, and replayed pings would use up those transmissions. Only
+ * authenticated packets are recorded, so outsiders cannot fill the table. A packet captured before the receiver started
+ * can be replayed once, until the keys are rotated.
  */
 final class ReplayWindow {
 
-    /** Senders remembered, the latest heard ones; each start of a process is one. */
+    /** Most senders tracked, with LRU eviction. Each process start is a new sender. */
     static final int SENDERS_MAX = 8_192;
 
-    /** Packets of one sender that may overtake each other. */
+    /** Window size: how far the packets of one sender may be reordered. */
     static final int WIDTH = 1_024;
 
     private static final class Seen {
@@ -32,7 +34,7 @@ final class ReplayWindow {
         }
     };
 
-    /** Notes a packet; whether it is the first of this number. */
+    /** Records a packet and returns false if it is a duplicate or older than the window. */
     boolean take(long sender, long number) {
         Seen seen = senders.computeIfAbsent(sender, first -> new Seen());
         if (number <= seen.highest - WIDTH) {
@@ -51,7 +53,7 @@ final class ReplayWindow {
         return true;
     }
 
-    /** The places of the numbers that are passed belong to older ones. */
+    /** Clears the bits that the advancing window reuses. */
     private static void clear(Seen seen, long upTo) {
         long from = Math.max(seen.highest + 1, upTo - WIDTH + 1);
         for (long number = from; number <= upTo; number++) {

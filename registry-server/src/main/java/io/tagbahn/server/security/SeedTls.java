@@ -17,10 +17,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS towards a seed's public port, which believes whatever certificate it shows.
+ * TLS to a seed's public port, which accepts any server certificate.
  *
- * <p>All that is asked there is the address of its port for members. Nothing secret is sent, and whoever answers falsely
- * gains nothing: members prove by the cluster's keys who they are, and where there are none, anybody may join.
+ * <p>The only request is for the seed's gossip address, and nothing secret is sent. An impostor gains nothing: members
+ * authenticate each other with the cluster's keys, and without keys anyone may join anyway.
  */
 public final class SeedTls implements TlsProvider {
 
@@ -30,12 +30,12 @@ public final class SeedTls implements TlsProvider {
         this.context = context;
     }
 
-    /** For a node that has no certificate of its own. */
+    /** Returns a provider for a node that has no certificate of its own. */
     public static TlsProvider plain() {
         return new SeedTls(() -> Plain.CONTEXT);
     }
 
-    /** Made where it is needed: most clusters have no seed that speaks TLS, and the first use of TLS takes a while. */
+    /** Initialized lazily: most clusters have no seed with TLS, and the first use of TLS is slow. */
     private static final class Plain {
 
         static final SSLContext CONTEXT = made();
@@ -44,17 +44,21 @@ public final class SeedTls implements TlsProvider {
             try {
                 return context(null);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every Java has TLS", e);
+                throw new IllegalStateException("this JVM does not provide TLS", e);
             }
         }
     }
 
-    /** @param context of {@link #context}, asked for each connection */
+    /** Returns a provider that gets a {@linkplain #context context} from the supplier for each connection. */
     static TlsProvider of(Supplier<SSLContext> context) {
         return new SeedTls(context);
     }
 
-    /** @param own shown to seeds that ask for a certificate; null where there is none */
+    /**
+     * Creates a context.
+     *
+     * @param own the certificate for seeds that request one; null if there is none
+     */
     static SSLContext context(KeyManager @Nullable [] own) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(own, new TrustManager[] {new Believing()}, new SecureRandom());
@@ -73,12 +77,12 @@ public final class SeedTls implements TlsProvider {
         return "";
     }
 
-    /** An extended one: for any other, Java would check the certificate itself as well. */
+    /** Must be an extended trust manager: the JDK wraps any other kind and adds checks of its own. */
     private static final class Believing extends X509ExtendedTrustManager {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("clients are not believed");
+            throw new CertificateException("this trust manager does not accept client certificates");
         }
 
         @Override

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the certificate lies that a node shows to its clients.
+ * The TLS files for a node's client-facing ports.
  *
- * @param certificate with those that vouch for it behind it, as PEM
- * @param key the private key, PKCS #8 without a password, as PEM
- * @param clientAuthorities of clients, which then have to show a certificate as well; absent where they need none
+ * @param certificate the PEM certificate chain, leaf first
+ * @param key the unencrypted PKCS #8 private key, as PEM
+ * @param clientAuthorities CAs for client certificates; if present, clients must present a certificate (mutual TLS)
  */
 public record TlsFiles(Path certificate, Path key, Optional<Path> clientAuthorities) {
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What keeps strangers out of a cluster: the keys of a node, sealed datagrams, certificates of both sides. */
+/**
+ * Transport security: gossip encryption, mutual TLS between nodes, TLS for clients, and key generation and rotation.
+ */
 @NullMarked
 package io.tagbahn.server.security;
 

@@ -30,7 +30,7 @@ public record StoreLimits(
 
     private static void atLeastOne(String name, int value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " " + value + " < 1");
+            throw new IllegalArgumentException(name + " must be at least 1, got " + value);
         }
     }
 }

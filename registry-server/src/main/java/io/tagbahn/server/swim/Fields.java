@@ -95,7 +95,7 @@ final class Fields {
     int number(int tag, String what, int max) throws BadMessage {
         long value = number(tag);
         if (value > max) {
-            throw new BadMessage(what + " " + value + " > " + max);
+            throw new BadMessage(what + " must be at most " + max + ", got " + value);
         }
         return (int) value;
     }

@@ -51,7 +51,7 @@ final class WireReader {
     int varint(String what, int max) throws BadMessage {
         long value = varint();
         if (value > max) {
-            throw new BadMessage(what + " " + value + " > " + max);
+            throw new BadMessage(what + " must be at most " + max + ", got " + value);
         }
         return (int) value;
     }

@@ -163,15 +163,17 @@ class RingTest {
 
     @Test
     void wrongValuesAreNamed() {
-        assertThatIllegalArgumentException().isThrownBy(() -> Ring.empty(0)).withMessageContaining("pointsUsual 0");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Ring.empty(0))
+                .withMessageContaining("pointsUsual must be between 1 and 65536, got 0");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RingMember("a", Optional.empty(), 0))
-                .withMessageContaining("weight 0");
+                .withMessageContaining("weight must be between 1 and 10000, got 0");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Ring.of(List.of(member(1), member(1))))
                 .withMessageContaining("node-1");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Placement(Ring.empty(), 0))
-                .withMessageContaining("replicas 0");
+                .withMessageContaining("replicas must be between 1 and 64, got 0");
     }
 }

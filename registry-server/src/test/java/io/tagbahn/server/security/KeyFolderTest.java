@@ -127,7 +127,7 @@ final class KeyFolderTest {
         Files.writeString(file, "!" + key);
         assertThatThrownBy(() -> NodeKeys.read(mine, "books", "a"))
                 .isInstanceOf(BadKeys.class)
-                .hasMessageContaining("no base64")
+                .hasMessageContaining("not valid Base64")
                 .hasMessageNotContaining(key.strip());
         Files.writeString(file, key);
         Path other = opened().of("b");

@@ -189,14 +189,14 @@ final class PeerTlsTest {
                         .admit(session);
             }
         };
-        assertFails(client(server, Optional.of(elsewhere)), "tagbahn:books/a", "another cluster");
+        assertFails(client(server, Optional.of(elsewhere)), "tagbahn:books/a", "not for cluster");
     }
 
     @Test
     void nodeThatIsNotTheOneMeantIsRefused() {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         RpcClient client = client(server, Optional.of(keys("one", "books", "b").connecting(Optional.of("c"))));
-        assertFails(client, "tagbahn:books/a", "not of node c");
+        assertFails(client, "tagbahn:books/a", "not for the expected node c");
     }
 
     @Test

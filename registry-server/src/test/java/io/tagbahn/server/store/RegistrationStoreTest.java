@@ -87,7 +87,7 @@ class RegistrationStoreTest {
         assertThatThrownBy(() -> store.register(request("i", "s", "a".repeat(20)), START))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContaining("serviceTags")
-                .hasMessageContaining("21 bytes")
+                .hasMessageContaining("bytes of UTF-8, got 21")
                 .hasMessageContaining("20");
         assertThatThrownBy(() -> store.register(request("i", "s", "ü".repeat(10)), START))
                 .isInstanceOf(InvalidArgument.class);

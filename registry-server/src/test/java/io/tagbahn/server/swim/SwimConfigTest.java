@@ -62,11 +62,11 @@ class SwimConfigTest {
     void aValueOutOfRangeIsRefusedWithItsNameAndRange() {
         assertThatThrownBy(() -> new SuspicionConfig(Duration.ofMillis(500), 0, 6, 2, 1, 2))
                 .isInstanceOf(InvalidArgument.class)
-                .hasMessage("suspicion.minMultiplier: 0 is not within 1..100");
+                .hasMessage("suspicion.minMultiplier: must be between 1 and 100, got 0");
         assertThatThrownBy(() -> new ProbeConfig(
                         Duration.ofMillis(300), Duration.ofMillis(400), 3, 8, 16, Duration.ofMillis(100)))
                 .isInstanceOf(InvalidArgument.class)
-                .hasMessageContaining("probe.timeout: PT0.4S");
+                .hasMessageContaining("probe.timeout: must be between PT0.001S and PT0.3S, got PT0.4S");
         assertThatThrownBy(() -> SwimConfig.defaults(""))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContaining("cluster");
