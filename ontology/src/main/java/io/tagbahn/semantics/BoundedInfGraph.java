@@ -35,6 +35,9 @@ import org.apache.jena.util.iterator.ExtendedIterator;
  */
 final class BoundedInfGraph extends FBRuleInfGraph {
 
+    /** Memory of a derived triple with a new term and its three index entries, in facts. */
+    private static final int TRIPLE_FACTS = 5;
+
     /** Memory of a tabled goal or a generated rule, in facts. */
     private static final int GOAL_FACTS = 8;
 
@@ -65,7 +68,7 @@ final class BoundedInfGraph extends FBRuleInfGraph {
     @Override
     public void addDeduction(Triple triple) {
         Node object = triple.getObject();
-        budget.charge(1);
+        budget.charge(TRIPLE_FACTS);
         if (Functor.isFunctor(object)) {
             SafeBuiltins.chargeText(object.getLiteralLexicalForm().length(), budget);
         }

@@ -8,8 +8,8 @@ import java.time.Duration;
  * Limits for one run of a reasoner. A run that exceeds either is stopped and fails.
  *
  * @param time wall-clock time, from 1 ms to one day
- * @param size facts in memory: the ontologies' triples, derived triples, and the rule engine's partial results. One
- *     fact takes up to about 200 bytes.
+ * @param size facts in memory: the ontologies' triples, derived triples, and the rule engine's partial results. Large
+ *     items count as several facts, so that one fact stands for about 200 bytes.
  */
 public record ReasoningLimits(Duration time, int size) {
 
