@@ -185,7 +185,7 @@ test('a concept is the root of what is drawn, and what is the same is led to dir
 test('an instance that fails its check is shown with the reason', async () => {
   await node.register('sick', { service: 'ailing', host: '127.0.0.1', port: 1, check: { kind: 'tcp', intervalMillis: 500, down: 1 } });
   await go('#/services?service=ailing');
-  await page.getByText('its check fails: the connection is refused').waitFor();
+  await page.getByText('its check fails: connection refused').waitFor();
   await page.getByRole('button', { name: 'sick' }).click();
   await page.getByRole('dialog', { name: 'sick' }).locator('.pill.failing').waitFor();
   await page.keyboard.press('Escape');

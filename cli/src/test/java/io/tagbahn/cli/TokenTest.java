@@ -83,7 +83,7 @@ class TokenTest {
         try (TestingNode node = node()) {
             Outcome without = TestingRun.at(node, "names");
             assertThat(without.exitCode()).isEqualTo(ExitCode.USAGE);
-            assertThat(without.err()).contains("needs a token").contains("TAGBAHN_TOKEN");
+            assertThat(without.err()).contains("requires a token").contains("TAGBAHN_TOKEN");
             Path operator = operator(node);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(operator)))
                     .isEqualTo("rw-------");

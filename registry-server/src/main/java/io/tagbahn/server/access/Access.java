@@ -11,13 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The decision who a call is from. It costs a hash and a look-up, whatever the number of tokens. */
+/** Authenticates callers. Each call costs one hash and one map lookup, regardless of the number of tokens. */
 public final class Access {
 
-    /** Who shows no token where one is needed. */
+    /** The id of a caller that presents no token while tokens are required. */
     public static final String ANONYMOUS = "anonymous";
 
-    /** Who shows something that is no token of this registry. */
+    /** The id of a caller that presents an unrecognized token. */
     public static final String UNKNOWN = "unknown";
 
     private static final Duration AGAIN = Duration.ofMillis(500);
@@ -29,8 +29,8 @@ public final class Access {
     private final InstantSource clock;
 
     /**
-     * @param anonymousReads whether callers without a token may read where tokens are needed
-     * @param knowsTokens whether the tokens are those of the whole cluster yet
+     * @param anonymousReads whether callers without a token may read when tokens are required
+     * @param knowsTokens whether this node has received the cluster's tokens yet
      */
     public Access(
             AccessMode mode,
@@ -49,7 +49,7 @@ public final class Access {
         return clock.millis();
     }
 
-    /** Everybody may do everything. */
+    /** Returns an instance that allows every caller to do everything. */
     public static Access open() {
         return new Access(AccessMode.OPEN, true, () -> TokenSet.EMPTY, () -> true, () -> Instant.EPOCH);
     }
@@ -59,10 +59,10 @@ public final class Access {
     }
 
     /**
-     * Who shows a token, or none.
+     * Authenticates a caller by the token that it presents, if any.
      *
-     * @throws Unauthorized where it is none that holds
-     * @throws NotReady where it is not known yet
+     * @throws Unauthorized if the token is malformed, unknown, expired or revoked
+     * @throws NotReady if the token is unknown and this node has not yet received the cluster's tokens
      */
     public Principal caller(Optional<String> shown) {
         if (mode == AccessMode.OPEN) {
@@ -73,15 +73,15 @@ public final class Access {
         }
         Optional<TokenText> text = TokenText.read(shown.get());
         if (text.isEmpty()) {
-            throw bad("the token is no token of this registry: they look like tgb_ID_SECRET");
+            throw bad("malformed token: expected the format tgb_ID_SECRET");
         }
         Principal found = tokens.get().find(text.get().id());
         Token token = found == null ? null : found.token();
         if (found == null || token == null || !token.is(text.get())) {
             if (!knowsTokens.getAsBoolean()) {
-                throw new NotReady("the node is still getting the tokens of its cluster", Optional.of(AGAIN));
+                throw new NotReady("node is still loading the cluster's tokens", Optional.of(AGAIN));
             }
-            throw bad("the token is not known here");
+            throw bad("unknown token");
         }
         String ended = ended(token, clock.instant());
         if (ended != null) {
@@ -90,7 +90,7 @@ public final class Access {
         return found;
     }
 
-    /** Who shows a token, for the record: its id, also where it has ended or was revoked. */
+    /** Returns the caller id for the audit log: the id of the presented token, even if it is expired or revoked. */
     public String holder(Optional<String> shown) {
         if (mode == AccessMode.OPEN || shown.isEmpty() || shown.get().isEmpty()) {
             return caller(shown).id();
@@ -106,14 +106,14 @@ public final class Access {
             return token + " was revoked at " + token.info().revoked().get();
         }
         return token.isExpired(now)
-                ? token + " ended at " + token.info().expires().orElseThrow()
+                ? token + " expired at " + token.info().expires().orElseThrow()
                 : null;
     }
 
     /**
-     * Looks again at a caller whose call has waited.
+     * Revalidates a caller's token after its request has waited.
      *
-     * @throws Unauthorized where its token holds no more
+     * @throws Unauthorized if the token is no longer valid
      */
     public void recheck(Principal caller) {
         if (caller.token() == null) {
@@ -121,7 +121,7 @@ public final class Access {
         }
         Principal now = tokens.get().find(caller.id());
         Token token = now == null ? null : now.token();
-        String ended = token == null ? "the token is not known here any more" : ended(token, clock.instant());
+        String ended = token == null ? "token no longer exists" : ended(token, clock.instant());
         if (ended != null) {
             throw bad(ended);
         }

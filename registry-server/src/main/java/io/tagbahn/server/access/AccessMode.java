@@ -3,11 +3,11 @@ package io.tagbahn.server.access;
 
 import java.util.Locale;
 
-/** Whether calls need tokens. */
+/** Selects whether requests need a token. */
 public enum AccessMode {
-    /** Whoever reaches the node may read and change everything. */
+    /** Anyone who can reach the node may read and change everything. */
     OPEN,
-    /** Each call needs a token that allows it. */
+    /** Every request needs a token that permits it. */
     TOKENS;
 
     @Override

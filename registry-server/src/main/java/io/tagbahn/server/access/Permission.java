@@ -5,13 +5,16 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import java.util.function.Supplier;
 
-/** What a call asks of its caller; made where the call is understood, and checked before anything is done. */
+/**
+ * The permission that a request requires. The service layer builds it from the request and checks it before executing
+ * anything.
+ */
 @FunctionalInterface
 public interface Permission {
 
     /**
-     * @param closure of the ontologies in force; asked for where limits depend on them
-     * @throws Unauthorized where the caller may not
+     * @param closure supplies the closure of the active ontologies; called only if the token's limits need it
+     * @throws Unauthorized if the caller lacks the permission
      */
     void check(Principal caller, Supplier<Closure> closure);
 }

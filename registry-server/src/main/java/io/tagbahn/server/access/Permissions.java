@@ -18,54 +18,55 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What each kind of call asks of its caller.
+ * The permission required by each kind of request.
  *
- * <p>Reading: a limited token reads what its limits name, nothing else. Registering: the service name has to be within the
- * limits of names where there are any, all tags within the limits of tags where there are any; a tag that is a plain name
- * has to be within those of names, or where there are none, of tags. Where names are not limited, a registration
- * without any tag is outside: nothing would tell it from those of other services.
+ * <p>A limited token can read only the names and tags that its limits cover. To register, the service name must be
+ * within the token's name limits, if it has any, and all tags must be within its tag limits, if it has any. A tag that
+ * is a plain name must be within the name limits, or within the tag limits if there are no name limits. A token without
+ * name limits cannot register an instance without tags, because nothing would distinguish it from the instances of
+ * other services.
  */
 public final class Permissions {
 
     private static final int SHOWN_CHARS_MAX = 200;
 
-    /** {@code serviceName/host:port}, as {@link InstanceId#of} makes it; a URL is none. */
+    /** Matches the default id {@code serviceName/host:port} of {@link InstanceId#of}, but not a URL. */
     private static final Pattern USUAL_ID = Pattern.compile("(.*[^/])/[^/]+:\\d{1,5}");
 
-    /** Of any token that holds: what clients need to find their way about the nodes. */
+    /** Requires any valid token. Covers the information that clients need to discover the nodes. */
     public static final Permission ANY_TOKEN = (caller, closure) -> {
         if (caller.isNobody()) {
             throw caller.refusal("has no scopes");
         }
     };
 
-    /** To read what no limit is about. */
+    /** Permits reading data that token limits do not apply to. */
     public static final Permission READ = (caller, closure) -> caller.need(Scope.READ);
 
-    /** To read ontologies. */
+    /** Permits reading ontologies. */
     public static final Permission READ_ONTOLOGIES = (caller, closure) -> {
         if (!caller.has(Scope.ONTOLOGY)) {
             caller.need(Scope.READ);
         }
     };
 
-    /** To renew leases. */
+    /** Permits renewing leases. */
     public static final Permission REGISTER = (caller, closure) -> caller.need(Scope.REGISTER);
 
-    /** To deregister; what, is looked at by {@link #touch}. */
+    /** Permits deregistering. {@link #touch} checks the specific instance. */
     public static final Permission DEREGISTER = (caller, closure) -> {
         if (!caller.has(Scope.OPERATE)) {
             caller.need(Scope.REGISTER);
         }
     };
 
-    /** To set a status; of what, is looked at by {@link #touch}. */
+    /** Permits overriding a status. {@link #touch} checks the specific instance. */
     public static final Permission OPERATE = (caller, closure) -> caller.need(Scope.OPERATE);
 
-    /** To change ontologies. */
+    /** Permits changing ontologies. */
     public static final Permission CHANGE_ONTOLOGIES = (caller, closure) -> caller.need(Scope.ONTOLOGY);
 
-    /** To make, list and revoke tokens. */
+    /** Permits creating, listing and revoking tokens. */
     public static final Permission MANAGE_TOKENS = (caller, closure) -> {
         caller.need(Scope.OPERATE);
         if (!caller.isUnlimited()) {
@@ -75,18 +76,22 @@ public final class Permissions {
 
     private Permissions() {}
 
-    /** @param what is read without regard to limits, for people */
+    /**
+     * Permits a read that cannot be filtered, and therefore needs an unlimited token.
+     *
+     * @param what describes the data, for the error message
+     */
     public static Permission readAll(String what) {
         return (caller, closure) -> {
             caller.need(Scope.READ);
             if (!caller.isUnlimited()) {
                 throw caller.refusal(
-                        "is limited" + of(caller.limits()) + ", and " + what + " can't be cut down to that");
+                        "is limited" + of(caller.limits()) + ", and " + what + " cannot be filtered by these limits");
             }
         };
     }
 
-    /** To look a service up by its name. */
+    /** Permits looking up a service by name. */
     public static Permission readName(String name) {
         return (caller, closure) -> {
             caller.need(Scope.READ);
@@ -98,12 +103,12 @@ public final class Permissions {
         };
     }
 
-    /** Names and tags are entries alike: what is written like an IRI is found under the name of that spelling too. */
+    /** Names and tags share one key space, so a lookup of a name that is spelled like an IRI also finds that tag. */
     private static boolean isTagWithin(TokenLimits limits, String name, Supplier<Closure> closure) {
         return limits.isOfTags() && new TokenReach(limits, closure.get()).holds(Tag.parse(name));
     }
 
-    /** To look tags up, as they are given. */
+    /** Permits looking up the given tags by exact match. */
     public static Permission readTags(String field, List<String> tags) {
         return (caller, closure) -> {
             caller.need(Scope.READ);
@@ -120,23 +125,23 @@ public final class Permissions {
         };
     }
 
-    /** To ask by meaning. */
+    /** Permits a semantic query. */
     public static Permission readPattern(TagPattern pattern) {
         return (caller, closure) -> {
             caller.need(Scope.READ);
             if (!caller.isUnlimited() && !new TokenReach(caller.limits(), closure.get()).holds(pattern)) {
                 throw caller.refusal(
-                        "may not ask for " + shown(pattern.spelling()) + ": it is limited" + of(caller.limits()));
+                        "may not query " + shown(pattern.spelling()) + ": it is limited" + of(caller.limits()));
             }
         };
     }
 
-    /** To register an instance with all of its tags. */
+    /** Permits registering an instance with its complete list of tags. */
     public static Permission register(Instance instance, List<Tag> tags) {
         return register(instance, tags, true);
     }
 
-    /** To add tags to an instance, or to remove them; whose it is, is looked at by {@link #touch}. */
+    /** Permits adding tags to an instance or removing them. {@link #touch} checks the stored registration. */
     public static Permission amend(Instance instance, List<Tag> tags) {
         return register(instance, tags, false);
     }
@@ -146,7 +151,7 @@ public final class Permissions {
             caller.need(Scope.REGISTER);
             if (isForeign(caller, instance.id())) {
                 throw caller.refusal("may not register the id '" + instance.id()
-                        + "', which has the form of another service's: it is limited" + of(caller.limits()));
+                        + "', which has the form of another service's default id: it is limited" + of(caller.limits()));
             }
             if (!caller.isUnlimited()) {
                 outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
@@ -156,18 +161,19 @@ public final class Permissions {
         };
     }
 
-    /** To change or take out what is registered. */
+    /** Permits modifying or removing a stored registration. */
     public static Permission touch(Instance stored, List<String> entries) {
         return (caller, closure) -> {
-            // What it is registered under is not for this caller to read.
+            // Do not name the offending entry: this caller may not read it.
             if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
                     .isPresent()) {
-                throw caller.refusal("may not touch instance " + stored.id() + ": it is limited" + of(caller.limits()));
+                throw caller.refusal(
+                        "may not modify instance " + stored.id() + ": it is limited" + of(caller.limits()));
             }
         };
     }
 
-    /** To leave a registration with what remains of its entries where tags are removed. */
+    /** Requires that a registration is still within the caller's limits after the given tags are removed. */
     public static Permission leave(Instance stored, List<String> entries, List<Tag> removed) {
         Set<Tag> gone = new HashSet<>(removed);
         return register(
@@ -178,7 +184,7 @@ public final class Permissions {
                         .toList());
     }
 
-    /** The first name or tag of a registration that is outside a caller's limits, for people. */
+    /** Describes, for an error message, the first name or tag of a registration that is outside the caller's limits. */
     private static Optional<String> outside(
             Principal caller, Instance instance, List<Tag> tags, boolean areAll, Supplier<Closure> closure) {
         TokenLimits limits = caller.limits();
@@ -189,7 +195,7 @@ public final class Permissions {
         TokenReach reach = new TokenReach(limits, closure.get());
         Tag asTag = Tag.parse(name);
         if (!(asTag instanceof ServiceName) && limits.isOfTags() && !reach.holds(asTag)) {
-            return Optional.of("'" + shown(name) + "', which is a tag as well");
+            return Optional.of("'" + shown(name) + "', which is also a tag");
         }
         for (Tag tag : tags) {
             boolean isWithin = limits.isOfTags() ? reach.holds(tag) : !TokenReach.isLikeAName(tag) || reach.reads(tag);
@@ -203,25 +209,25 @@ public final class Permissions {
     }
 
     /**
-     * Whether an id is one that instances of a service outside a caller's limits get by themselves. Statuses and generations
-     * outlive an instance: whoever took such an id could keep its service out.
+     * Returns whether an id is the default id of an instance of a service outside the caller's limits. Status overrides
+     * and generations outlive an instance, so a caller that claimed such an id could lock the real service out.
      */
     public static boolean isForeign(Principal caller, InstanceId id) {
         Matcher usual = USUAL_ID.matcher(id.value());
         return caller.limits().isOfNames() && usual.matches() && !TokenReach.holdsName(caller.limits(), usual.group(1));
     }
 
-    /** Whether a caller may see an entry, under one of its tags or names, in a listing. */
+    /** Returns whether a caller may see an entry (a tag or a service name) in a listing. */
     public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
         return caller.isUnlimited() || new TokenReach(caller.limits(), closure.get()).reads(Tag.parse(entry));
     }
 
-    /** What follows the word "limited", for people. */
+    /** Describes the limits as a phrase that follows the word "limited" in a message. */
     public static String of(TokenLimits limits) {
         StringBuilder text = new StringBuilder();
         add(text, " to names", limits.names());
-        add(text, " to names that begin with", limits.namePrefixes());
-        add(text, " to tags that begin with", limits.tagPrefixes());
+        add(text, " to names starting with", limits.namePrefixes());
+        add(text, " to tags starting with", limits.tagPrefixes());
         add(text, " to concepts", limits.concepts());
         return text.toString();
     }

@@ -7,16 +7,16 @@ import io.tagbahn.model.Unauthorized;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Who a call is from, as far as its token tells, and what it may do. Holds no secret. */
+/** An authenticated caller with its scopes and limits. Holds no secret. */
 public final class Principal {
 
-    /** Everybody, where calls need no tokens. */
+    /** Every caller, if tokens are not required. */
     static final Principal OPEN = new Principal("open", Token.ALL_SCOPES, TokenLimits.NONE, null);
 
-    /** A caller without a token, where calls need tokens. */
+    /** A caller without a token, if tokens are required. */
     static final Principal NOBODY = new Principal(Access.ANONYMOUS, Set.of(), TokenLimits.NONE, null);
 
-    /** The same, where it may read. */
+    /** A caller without a token, if anonymous reads are allowed. */
     static final Principal READER = new Principal(Access.ANONYMOUS, Set.of(Scope.READ), TokenLimits.NONE, null);
 
     private final String id;
@@ -35,7 +35,9 @@ public final class Principal {
         this(token.id(), token.info().scopes(), token.info().limits(), token);
     }
 
-    /** The id of its token; {@code open} where calls need none, {@code anonymous} where one is missing. */
+    /**
+     * Returns the token id, {@code open} if tokens are not required, or {@code anonymous} if no token was presented.
+     */
     public String id() {
         return id;
     }
@@ -48,12 +50,12 @@ public final class Principal {
         return limits;
     }
 
-    /** Whether its scopes hold for everything. */
+    /** Returns whether the caller's scopes apply to all names and tags. */
     public boolean isUnlimited() {
         return limits.isNone();
     }
 
-    /** Whether it has shown a token that may operate. */
+    /** Returns whether the caller presented a token with the operate scope. */
     public boolean isOperator() {
         return token != null && has(Scope.OPERATE);
     }
@@ -67,7 +69,7 @@ public final class Principal {
         return token;
     }
 
-    /** @throws Unauthorized where it may not do this kind of thing at all */
+    /** @throws Unauthorized if the caller lacks the scope */
     public void need(Scope scope) {
         if (!scopes.contains(scope)) {
             throw refusal("may not " + verb(scope) + ": its scopes are "
@@ -82,10 +84,10 @@ public final class Principal {
         };
     }
 
-    /** @param why goes on after the name of the token */
+    /** @param why the rest of the message, after "token ID" */
     Unauthorized refusal(String why) {
         return token == null
-                ? new Unauthorized(Unauthorized.Reason.NO_TOKEN, "this needs a token, and the call has none")
+                ? new Unauthorized(Unauthorized.Reason.NO_TOKEN, "this request requires a token, but none was provided")
                 : new Unauthorized(Unauthorized.Reason.NOT_ALLOWED, "token " + id + " " + why);
     }
 

@@ -16,13 +16,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** A token as nodes keep it: what it allows, and the hash of its text. Nothing of it ever changes, but that it is revoked. */
+/**
+ * A stored access token: its permissions and the hash of its text. Immutable; revocation is the only change that a
+ * token can undergo.
+ */
 public final class Token {
 
-    /** Who made a token at a node's own machine. */
+    /** The creator id of tokens that were created locally on a node's machine. */
     public static final String BOOTSTRAP = "bootstrap";
 
-    /** All that there is to allow. */
+    /** All scopes. */
     public static final Set<Scope> ALL_SCOPES = Set.of(Scope.values());
 
     static final int HASH_BYTES = 32;
@@ -32,16 +35,16 @@ public final class Token {
 
     Token(TokenInfo info, byte[] hash) {
         if (!TokenText.isId(info.id())) {
-            throw new IllegalArgumentException("token id '" + info.id() + "'");
+            throw new IllegalArgumentException("invalid token id '" + info.id() + "'");
         }
         if (hash.length != HASH_BYTES) {
-            throw new IllegalArgumentException("a hash of " + hash.length + " bytes");
+            throw new IllegalArgumentException("token hash must be " + HASH_BYTES + " bytes, got " + hash.length);
         }
         this.info = info;
         this.hash = hash.clone();
     }
 
-    /** A token and its text, which is told once. */
+    /** A newly created token and its secret text, which is returned only once. */
     public record Made(Token token, TokenText text) {
 
         public NewToken told(List<String> warnings) {
@@ -50,10 +53,10 @@ public final class Token {
     }
 
     /**
-     * Makes a token.
+     * Creates a token.
      *
-     * @param by id of the token with which it is asked for
-     * @param random cryptographically strong
+     * @param by id of the token that requested the creation
+     * @param random a cryptographically strong random source
      */
     public static Made make(TokenRequest request, String by, Instant now, RandomGenerator random) {
         TokenText text = TokenText.fresh(random);
@@ -70,7 +73,9 @@ public final class Token {
         return new Made(new Token(info, text.hash()), text);
     }
 
-    /** The one with which a cluster's first operator makes the others: it may do everything. */
+    /**
+     * Creates a bootstrap token with all scopes and no limits, which the first operator uses to create other tokens.
+     */
     public static Made bootstrap(Optional<Duration> ttl, Instant now, RandomGenerator random) {
         return make(
                 new TokenRequest(ALL_SCOPES, TokenLimits.NONE, ttl, Optional.of("first operator")),
@@ -79,7 +84,7 @@ public final class Token {
                 random);
     }
 
-    /** Whether a text may be the id of a token. */
+    /** Returns whether a string is a well-formed token id. */
     public static boolean isId(String text) {
         return TokenText.isId(text);
     }
@@ -92,7 +97,7 @@ public final class Token {
         return info.id();
     }
 
-    /** Whether a text is this token's; takes the same time whatever the difference. */
+    /** Returns whether the text belongs to this token. Compares in constant time. */
     boolean is(TokenText text) {
         return MessageDigest.isEqual(hash, text.hash());
     }
@@ -101,12 +106,12 @@ public final class Token {
         return info.expires().filter(end -> !now.isBefore(end)).isPresent();
     }
 
-    /** The same, revoked. */
+    /** Returns a revoked copy of this token. */
     public Token revokedAt(Instant when) {
         return new Token(info.revokedAt(Instant.ofEpochMilli(when.toEpochMilli())), hash);
     }
 
-    /** Of two that nodes know of one id, the one that stands, the same at all nodes. */
+    /** Merges two versions of the same token. A revoked version wins, and all nodes choose the same one. */
     Token orElse(Token other) {
         boolean revoked = info.revoked().isPresent();
         boolean otherRevoked = other.info.revoked().isPresent();

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A token as one line of text, in files and between nodes: fields with tabs between, lists with commas, in texts what separates is %-escaped.
- * Fields behind the known ones are for later versions.
+ * Encodes a token as one line of text, for files and for replication. Fields are separated by tabs and list items by
+ * commas; separators within values are percent-escaped. Extra trailing fields are ignored, for forward compatibility.
  */
 public final class TokenLine {
 
@@ -48,11 +48,11 @@ public final class TokenLine {
                 list(limits.concepts().stream().map(Iri::value).toList()));
     }
 
-    /** @throws InvalidArgument with field {@code token} where the line is no token */
+    /** @throws InvalidArgument with field {@code token} if the line is malformed */
     public static Token read(String line) {
         String[] parts = line.split("\t", -1);
         if (parts.length < FIELDS || !parts[0].equals(FORM)) {
-            throw new InvalidArgument("token", "a line is no token of a form that this version knows");
+            throw new InvalidArgument("token", "line is not in a token format that this version supports");
         }
         try {
             TokenInfo info = new TokenInfo(
@@ -70,7 +70,7 @@ public final class TokenLine {
                     parts[8].equals(NONE) ? Optional.empty() : Optional.of(decoded(parts[8].substring(1))));
             return new Token(info, HexFormat.of().parseHex(parts[2]));
         } catch (RuntimeException e) {
-            throw new InvalidArgument("token", "a line is no token: " + e.getMessage());
+            throw new InvalidArgument("token", "malformed token line: " + e.getMessage());
         }
     }
 
@@ -104,7 +104,7 @@ public final class TokenLine {
         return texts;
     }
 
-    /** Tells a text that is empty or a dash from none. */
+    /** Adds a prefix that distinguishes an empty string or a dash from an absent value. */
     private static String marked(String text) {
         return "." + encoded(text);
     }

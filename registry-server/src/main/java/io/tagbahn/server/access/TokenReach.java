@@ -10,15 +10,16 @@ import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
 
 /**
- * What the limits of a token come to in the light of the ontologies.
+ * Evaluates a token's limits against the ontologies.
  *
- * <p>A statement is judged by what it advertises: its subject; and its object too where the predicate answers for one whose
- * subject and object have changed places. {@code S a C} advertises C, as a kind of S: it is judged by C, and S has to be
- * above C or be held itself, so that nothing else is found by its name.
+ * <p>A statement is checked by what it advertises. That is its subject, and also its object if the predicate can match
+ * with subject and object swapped (an inverse or symmetric property). {@code S a C} advertises C as a kind of S: C must
+ * be within the limits, and S must be a superclass of C or within the limits itself, so that the statement cannot be
+ * found under an unrelated term.
  */
 final class TokenReach {
 
-    /** Above everything, whatever ontologies say. */
+    /** The superclass of every class, regardless of the ontologies. */
     private static final Iri ANYTHING = new Iri("http://www.w3.org/2002/07/owl#Thing");
 
     private static final String URN = "urn:";
@@ -35,7 +36,7 @@ final class TokenReach {
         return limits.names().contains(name) || limits.namePrefixes().stream().anyMatch(name::startsWith);
     }
 
-    /** Whether a tag is among what the limits name. */
+    /** Returns whether a tag is within the limits. */
     boolean holds(Tag tag) {
         if (tag instanceof ServiceName name) {
             return holdsName(limits, name.value()) || beginsOne(name.value());
@@ -46,14 +47,14 @@ final class TokenReach {
         return holdsStatement(statement);
     }
 
-    /** Whether a tag may be looked up: as a name too, where it is one with a colon. */
+    /** Returns whether a tag may be looked up, either as a tag or as a service name that contains a colon. */
     boolean reads(Tag tag) {
         return holds(tag)
                 || limits.names().contains(tag.spelling())
                 || (isLikeAName(tag) && holdsName(limits, tag.spelling()));
     }
 
-    /** Whether it is a plain name, or an IRI by nothing but a colon, as {@code payments:v1} is. */
+    /** Returns whether a tag is a plain name, or parses as an IRI only because of a colon, like {@code payments:v1}. */
     static boolean isLikeAName(Tag tag) {
         return tag instanceof ServiceName
                 || (tag instanceof Iri iri
@@ -61,7 +62,7 @@ final class TokenReach {
                         && !iri.value().regionMatches(true, 0, URN, 0, URN.length()));
     }
 
-    /** Whether all that a query may find is among what the limits name. */
+    /** Returns whether everything that a query can match is within the limits. */
     boolean holds(TagPattern pattern) {
         if (pattern instanceof TagPattern.Concept concept) {
             return holdsTerm(concept.concept());
@@ -70,7 +71,7 @@ final class TokenReach {
         return shape.subject().filter(this::holdsTerm).isPresent();
     }
 
-    /** A prefix of its spelling stands for its subject; for its object only where it reaches into that. */
+    /** A tag prefix covers the subject of a statement. It covers the object only if it extends into the object. */
     private boolean holdsStatement(Statement statement) {
         String spelling = statement.spelling();
         Iri subject = statement.subject();

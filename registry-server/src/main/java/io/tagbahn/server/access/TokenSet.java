@@ -17,18 +17,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The tokens that a node knows at one moment, revoked ones among them. Immutable. */
+/** An immutable snapshot of the tokens that a node knows, including revoked ones. */
 public final class TokenSet {
 
     /**
-     * How long a revoked token is remembered, and one that has ended. A node that was away for longer, and comes back with
-     * the files of then, would bring a revoked one back.
+     * How long revoked and expired tokens are retained. A node that rejoins with its old files after a longer absence
+     * would resurrect a revoked token.
      */
     public static final Duration REMEMBERED = Duration.ofDays(90);
 
     public static final TokenSet EMPTY = new TokenSet(new TreeMap<>());
 
-    /** In the order of ids, so that pages are cut the same at all nodes. */
+    /** Sorted by id, so that all nodes paginate identically. */
     private final NavigableMap<String, Token> tokens;
 
     private final Map<String, Principal> principals = new HashMap<>();
@@ -49,12 +49,12 @@ public final class TokenSet {
         return principals.get(id);
     }
 
-    /** The token of an id, revoked or not. */
+    /** Returns the token with this id, even if it is revoked. */
     public Optional<Token> token(String id) {
         return Optional.ofNullable(tokens.get(id));
     }
 
-    /** All of them, in the order of their ids. */
+    /** Returns all tokens, sorted by id. */
     public Collection<Token> all() {
         return Collections.unmodifiableCollection(tokens.values());
     }
@@ -63,12 +63,12 @@ public final class TokenSet {
         return tokens.size();
     }
 
-    /** Equal at nodes that know the same. */
+    /** Returns a digest that is equal on nodes with the same tokens. */
     public String digest() {
         return digest;
     }
 
-    /** Tokens behind an id, at most so many. */
+    /** Returns a page of the tokens whose ids sort after {@code id}. */
     public List<Token> after(String id, int most) {
         List<Token> page = new ArrayList<>();
         for (Token token : tokens.tailMap(id, false).values()) {
@@ -80,7 +80,7 @@ public final class TokenSet {
         return page;
     }
 
-    /** The set with what somebody else knows; the same set where that is nothing new. */
+    /** Merges tokens into this set. Returns this set if nothing changes. */
     public TokenSet with(Collection<Token> others) {
         TreeMap<String, Token> next = new TreeMap<>(tokens);
         boolean changed = false;
@@ -95,14 +95,17 @@ public final class TokenSet {
         return changed ? new TokenSet(next) : this;
     }
 
-    /** The set without what need not be remembered any more; the same set where that is nothing. */
+    /** Removes the tokens whose retention period has passed. Returns this set if there are none. */
     public TokenSet without(Instant now) {
         TreeMap<String, Token> next = new TreeMap<>(tokens);
         next.values().removeIf(token -> isForgettable(token, now));
         return next.size() < tokens.size() ? new TokenSet(next) : this;
     }
 
-    /** Also asked of what other nodes tell, so that nothing that is forgotten here comes back from there. */
+    /**
+     * Returns whether a token's retention period has passed. Also applied to tokens received from other nodes, so that
+     * replication does not restore a purged token.
+     */
     public static boolean isForgettable(Token token, Instant now) {
         Instant before = now.minus(REMEMBERED);
         return token.info().expires().filter(before::isAfter).isPresent()

@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What a caller shows: {@code tgb_ID_SECRET}, ten characters of an id by which the token is found and 32 of a secret, 160
- * bits of chance. Its text goes nowhere but to whom it is made for.
+ * The secret text of a token: {@code tgb_ID_SECRET}, with a 10-character id for lookup and a 32-character secret of 160
+ * random bits. The text is disclosed only to the caller that created the token.
  *
- * <p>What is kept is its SHA-256. A hash that is slow by design protects what people think up, which can be tried out; 160
- * bits can't be, at any speed, and the hash is taken with every call.
+ * <p>Nodes store only its SHA-256 hash. A deliberately slow hash protects guessable passwords, but 160 random bits
+ * cannot be brute-forced at any speed. SHA-256 is fast enough to run on every request, so there is no cache of verified
+ * tokens to invalidate.
  */
 public final class TokenText {
 
@@ -31,7 +32,7 @@ public final class TokenText {
         this.text = text;
     }
 
-    /** @param random cryptographically strong */
+    /** @param random a cryptographically strong random source */
     public static TokenText fresh(RandomGenerator random) {
         StringBuilder text = new StringBuilder(MARK);
         append(text, ID_CHARS, random);
@@ -47,7 +48,7 @@ public final class TokenText {
         }
     }
 
-    /** The token in a text that a caller shows; absent where there is none in it. */
+    /** Parses the text that a caller presents. Returns empty if it is malformed. */
     public static Optional<TokenText> read(String shown) {
         if (shown.length() != CHARS || !shown.startsWith(MARK) || shown.charAt(ID_END) != '_') {
             return Optional.empty();
@@ -64,7 +65,7 @@ public final class TokenText {
         return text.substring(MARK.length(), ID_END);
     }
 
-    /** Whether a text may be the id of a token. */
+    /** Returns whether a string is a well-formed token id. */
     static boolean isId(String text) {
         return text.length() == ID_CHARS && text.chars().allMatch(c -> ALPHABET.indexOf(c) >= 0);
     }
@@ -73,7 +74,7 @@ public final class TokenText {
         return DIGEST.get().digest(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** The text itself, for whom it was made. */
+    /** Returns the full text, including the secret. Only for the token's creator. */
     public String reveal() {
         return text;
     }
@@ -82,11 +83,11 @@ public final class TokenText {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return MARK + id() + "_...";

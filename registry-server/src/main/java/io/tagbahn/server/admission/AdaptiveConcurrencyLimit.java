@@ -5,15 +5,15 @@ import io.tagbahn.model.Criticality;
 import java.time.Duration;
 
 /**
- * How many calls may wait for other nodes: more while they are as quick as ever, fewer when they slow down.
+ * An adaptive, latency-based limit on the number of calls that wait for other nodes.
  *
- * <p>Once in a while the mean latency of the calls that ended is compared with what it usually is. Up to twice the usual,
- * and in any case up to what counts as fast, the limit grows where it was needed: by its square root, or by half of it
- * where calls are four times as quick as they need to be. Beyond, it shrinks in proportion, to half at a time at most. The
- * usual follows at once where calls become quicker, and slowly where they become slower, so that an overload is not taken
- * for the usual before long.
+ * <p>After each window, the mean latency of the completed calls is compared with a baseline. The tolerated latency is
+ * twice the baseline, or the "fast" threshold if that is higher. Within it, the limit grows if more than half of it was
+ * in use: by its square root, or by half if the mean is at most a quarter of the tolerated latency. Above it, the limit
+ * shrinks proportionally, by at most half per window. The baseline drops immediately but rises slowly, so that a
+ * sustained overload does not quickly become the baseline.
  *
- * <p>Sheddable calls get four fifths of it. May be used by many threads.
+ * <p>Sheddable calls may use 80% of the limit. Thread-safe.
  */
 public final class AdaptiveConcurrencyLimit {
 
@@ -29,7 +29,7 @@ public final class AdaptiveConcurrencyLimit {
     private final long fastNanos;
     private double limit;
     private int waiting;
-    /** What part of the limit is used; read for every call, so without the lock. */
+    /** The fraction of the limit in use. Volatile because every call reads it without the lock. */
     private volatile double used;
 
     private int waitingMost;
@@ -40,33 +40,33 @@ public final class AdaptiveConcurrencyLimit {
     private double usualNanos;
 
     /**
-     * Makes one.
+     * Creates a limit.
      *
-     * @param most that it ever allows
-     * @param fast calls that wait no longer than that on average are not too many, whatever is usual
+     * @param most upper bound for the limit
+     * @param fast a mean latency up to this value never reduces the limit, regardless of the baseline
      */
     public AdaptiveConcurrencyLimit(int most, Duration fast) {
         if (most < 1) {
-            throw new IllegalArgumentException("most " + most + " < 1");
+            throw new IllegalArgumentException("maximum limit must be at least 1, got " + most);
         }
         this.most = most;
         this.fastNanos = fast.toNanos();
         this.limit = Math.min(most, LIMIT_FIRST);
     }
 
-    /** Whether another call of this criticality finds room. */
+    /** Returns whether there is capacity for another call of this criticality. */
     public boolean hasRoom(Criticality criticality) {
         return used < (criticality == Criticality.SHEDDABLE ? SHEDDABLE_PART : 1);
     }
 
-    /** A call begins to wait. */
+    /** Records that a call started to wait. */
     public synchronized void begin() {
         waiting++;
         used = waiting / limit;
         waitingMost = Math.max(waitingMost, waiting);
     }
 
-    /** A call has waited for so long, and does no longer. */
+    /** Records that a call finished waiting, and its latency in nanoseconds. */
     public synchronized void end(long took, long nowNanos) {
         waiting--;
         tookNanos += took;
@@ -92,7 +92,7 @@ public final class AdaptiveConcurrencyLimit {
         if (meanNanos > bearable) {
             limit *= Math.max(0.5, bearable / meanNanos);
         } else if (waitingMost > limit / 2) {
-            // A limit that came down in a moment of trouble is not to stand in the way for long after it.
+            // Recover quickly after a brief latency spike has reduced the limit.
             limit += meanNanos <= bearable / 4 ? limit / 2 : Math.sqrt(limit);
         }
         limit = Math.max(Math.min(LIMIT_MIN, most), Math.min(most, limit));
@@ -102,12 +102,12 @@ public final class AdaptiveConcurrencyLimit {
         waitingMost = waiting;
     }
 
-    /** Calls that may wait at present. */
+    /** Returns the current limit. */
     public synchronized int limit() {
         return (int) limit;
     }
 
-    /** Calls that wait at present. */
+    /** Returns the number of calls that are waiting. */
     public synchronized int waiting() {
         return waiting;
     }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.admission;
 
-/** What became of a call at the door. */
+/** The outcome of admission control for one call. */
 public enum AdmissionDecision {
     ADMITTED,
-    /** More came than can be answered, and this one had no luck. */
+    /** Shed at random because the arrival rate exceeds the node's capacity. */
     SHED,
-    /** It has waited so long that it would hold up others which have a better chance to be answered in time. */
+    /** Queued for so long that serving it would delay calls that are more likely to finish in time. */
     LATE,
-    /** As many calls wait for other nodes already as do any good. */
+    /** The concurrency limit for calls that wait for other nodes was reached. */
     CROWDED,
-    /** Its caller has used up what it may use. */
+    /** The caller has exhausted its quota. */
     OVER_QUOTA,
-    /** Its deadline had passed before it was begun. */
+    /** The deadline passed before the call started. */
     EXPIRED
 }

@@ -3,16 +3,16 @@ package io.tagbahn.server.admission;
 
 import java.util.Locale;
 
-/** Whether decisions are taken, and whether they hold. */
+/** Selects whether admission decisions are made and enforced. */
 public enum AdmissionMode {
-    /** Every call is begun, and nothing is counted. */
+    /** Every call is executed and nothing is counted. */
     OFF,
-    /** Decisions are taken and counted, and every call is begun all the same. */
+    /** Decisions are made and counted, but every call is executed. */
     OBSERVE,
-    /** A call that is refused is not begun. */
+    /** Rejected calls are not executed. */
     ENFORCE;
 
-    /** As settings spell it. */
+    /** Returns the name as it is written in the configuration. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

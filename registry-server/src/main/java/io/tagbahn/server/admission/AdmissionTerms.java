@@ -5,12 +5,12 @@ import io.tagbahn.model.Criticality;
 import java.time.Duration;
 
 /**
- * What a node goes by when it refuses calls.
+ * Configuration of load shedding.
  *
- * @param delayTarget how long calls may wait to be begun, on average, before some are refused
- * @param delayMax how long one of normal criticality may have waited, and half as long a sheddable one
- * @param criticalDelayMax the same for leases and what is critical besides
- * @param waitingMax calls that may wait for other nodes, at most: reads, and as many writes
+ * @param delayTarget mean queueing delay above which calls are shed
+ * @param delayMax maximum queueing delay of a normal call; sheddable calls get half of it
+ * @param criticalDelayMax maximum queueing delay of lease operations and other critical calls
+ * @param waitingMax maximum calls that wait for other nodes; applies to reads and writes separately
  */
 public record AdmissionTerms(
         AdmissionMode mode, Duration delayTarget, Duration delayMax, Duration criticalDelayMax, int waitingMax) {
@@ -19,23 +19,23 @@ public record AdmissionTerms(
 
     public AdmissionTerms {
         if (delayTarget.isNegative() || delayTarget.isZero()) {
-            throw new IllegalArgumentException("delayTarget " + delayTarget);
+            throw new IllegalArgumentException("delayTarget must be positive, got " + delayTarget);
         }
         if (delayMax.compareTo(delayTarget) < 0 || criticalDelayMax.compareTo(delayMax) < 0) {
-            throw new IllegalArgumentException(
-                    "delayTarget " + delayTarget + ", delayMax " + delayMax + ", criticalDelayMax " + criticalDelayMax);
+            throw new IllegalArgumentException("delays must satisfy delayTarget <= delayMax <= criticalDelayMax, got "
+                    + delayTarget + ", " + delayMax + ", " + criticalDelayMax);
         }
         if (waitingMax < 1) {
-            throw new IllegalArgumentException("waitingMax " + waitingMax + " < 1");
+            throw new IllegalArgumentException("waitingMax must be at least 1, got " + waitingMax);
         }
     }
 
-    /** How long calls may wait for other nodes on average, in any case. */
+    /** Returns the mean latency of calls to other nodes that is always acceptable. */
     public Duration fast(Criticality criticality) {
         return criticality == Criticality.CRITICAL ? Duration.ofNanos(delayNanosBorne(criticality)) : FAST;
     }
 
-    /** How long a call may have waited when it is begun. */
+    /** Returns the maximum queueing delay of a call. */
     long delayNanosMax(Criticality criticality) {
         return switch (criticality) {
             case SHEDDABLE -> delayMax.toNanos() / 2;
@@ -44,7 +44,7 @@ public record AdmissionTerms(
         };
     }
 
-    /** How long calls are made to wait on average where too many of that criticality come. */
+    /** Returns the mean queueing delay that shedding aims for when there are too many calls of this criticality. */
     long delayNanosTarget(Criticality criticality) {
         return switch (criticality) {
             case SHEDDABLE -> delayTarget.toNanos() / 2;
@@ -53,7 +53,7 @@ public record AdmissionTerms(
         };
     }
 
-    /** How long calls may wait on average before any of that criticality is refused to make them wait less. */
+    /** Returns the mean queueing delay up to which no call of this criticality is shed. */
     long delayNanosBorne(Criticality criticality) {
         return criticality == Criticality.CRITICAL ? criticalDelayMax.toNanos() / 4 : 0;
     }

@@ -5,24 +5,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What this node may let in of each caller: shares that it has drawn from the callers' accounts, according to what it has
- * used of late.
+ * This node's share of each caller's quota. Shares are drawn from the callers' accounts according to recent use.
  *
- * <p>While an account can't be reached, a caller gets this node's part of the rate: that of all divided by the nodes. May be
- * used by many threads.
+ * <p>While an account is unreachable, the share refills at the cluster-wide rate divided by the number of nodes.
+ * Thread-safe.
  */
 public final class CallerQuotas {
 
-    /** Callers that are known; whoever was quiet the longest is forgotten. */
+    /** Maximum tracked callers. The least recently active one is evicted. */
     static final int CALLERS_MAX = 10_000;
 
-    /** Without an answer for so long, an account counts as lost. */
+    /** An account that has not responded for this long is considered unreachable. */
     static final long LOST_NANOS = 1_000_000_000L;
 
-    /** A share that was not used for so long is let go, once its account has made good its advance. */
+    /** A share that is idle for this long is dropped, once it has been topped up to the initial advance. */
     static final long IDLE_NANOS = 2_000_000_000L;
 
-    /** More is drawn than was used, so that a caller that grows is not held up by rounds. */
+    /** Draw 20% more than was used, so that a caller whose rate grows is not throttled between rounds. */
     private static final double AHEAD = 1.2;
 
     private final QuotaTerms terms;
@@ -50,17 +49,17 @@ public final class CallerQuotas {
         this.terms = terms;
     }
 
-    /** How many nodes share the rate. */
+    /** Sets the number of nodes that share the rate. */
     public synchronized void nodes(int count) {
         nodes = Math.max(1, count);
     }
 
-    /** What a new share is lent, so that the first calls of a caller don't wait for its account. */
+    /** Returns the initial credit of a new share, so that a caller's first calls do not wait for its account. */
     private double advance() {
         return Math.max(1, (double) terms.callsMax() / nodes / 2);
     }
 
-    /** Takes a call out of the caller's share; false where there is none left. */
+    /** Takes one call from the caller's share. Returns false if the share is exhausted. */
     public synchronized boolean take(String caller, long nowNanos) {
         Share share = shares.computeIfAbsent(caller, name -> {
             Share first = new Share();
@@ -84,11 +83,11 @@ public final class CallerQuotas {
         return true;
     }
 
-    /** What has to be drawn from accounts now, by caller, at most so many callers; asked for in each round. */
+    /** Returns the number of calls to draw for each caller, for at most {@code most} callers. Called once per round. */
     public synchronized Map<String, Long> wanted(int most, long nowNanos) {
         Map<String, Long> wanted = new LinkedHashMap<>();
         double advance = advance();
-        // Were one let go that holds less than a new one, its caller would gain by pausing.
+        // Keep a share that holds less than a new one would. Otherwise its caller would gain by pausing.
         shares.values().removeIf(share -> share.isIdle(nowNanos) && share.calls >= advance);
         for (Map.Entry<String, Share> each : shares.entrySet()) {
             Share share = each.getValue();
@@ -96,11 +95,11 @@ public final class CallerQuotas {
             if (want > 0 && wanted.size() < most) {
                 wanted.put(each.getKey(), want);
             } else if (want <= 0 && !share.isIdle(nowNanos)) {
-                share.answeredNanos = nowNanos; // nothing is missing
+                share.answeredNanos = nowNanos; // nothing to draw, so no response is due
             }
             share.asked = 0;
         }
-        // Advances come last: nobody waits for them.
+        // Top up idle shares last, because no caller is waiting for them.
         shares.forEach((caller, share) -> {
             if (share.isIdle(nowNanos) && wanted.size() < most) {
                 wanted.put(caller, (long) Math.ceil(advance - share.calls));
@@ -109,7 +108,7 @@ public final class CallerQuotas {
         return wanted;
     }
 
-    /** An account has answered. */
+    /** Credits the calls that an account has granted. */
     public synchronized void drawn(String caller, long calls, long nowNanos) {
         Share share = shares.get(caller);
         if (share != null) {

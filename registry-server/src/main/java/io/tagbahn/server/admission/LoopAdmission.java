@@ -11,41 +11,55 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The admission of calls to one thread that serves them: as many as it gets done, by criticality.
+ * Load shedding for one event loop, based on queueing delay and criticality.
  *
- * <p>Time is cut into windows. While calls wait longer than the target through several windows, the thread is overloaded:
- * from then on, the rate at which it could serve calls lately is what is let in, a little more while they wait shorter
- * than the target and less while they wait longer. Critical calls take their part of that rate first, then normal ones,
- * and sheddable ones what is left, with a shorter target; of critical ones all are let in while calls wait no longer than
- * those can bear. Within a class, chance decides, so that no connection is preferred. Besides, a call that has waited for
- * too long is refused whatever the rate: that bounds the queue in time when load jumps, before the rate is known. A pause
- * of the whole process makes calls wait once, and refuses none on that account alone.
+ * <p>The loop is overloaded if it is busy and the mean queueing delay exceeds the target for several consecutive
+ * windows. Calls are then admitted at the loop's recent peak service rate, scaled up while the delay is below the
+ * target and down while it is above. Critical calls take their share of that rate first, then normal calls, then
+ * sheddable calls, which have a lower target. No critical call is shed while the delay is tolerable for that class.
+ * Within a class, calls are shed at random, so that no connection is favoured.
  *
- * <p>Belongs to one thread.
+ * <p>A call that has queued for too long is rejected regardless of the rate. This bounds the queueing delay after a
+ * sudden load spike, before the rate is known. A process pause delays calls only once and does not start shedding by
+ * itself.
+ *
+ * <p>Confined to one thread.
  */
 public final class LoopAdmission {
 
     static final long WINDOW_NANOS = 20_000_000;
 
-    /** Windows one after the other in which calls wait too long, before any is shed. */
+    /**
+     * Consecutive windows above the target before shedding starts. A GC pause delays calls only once, and is not
+     * overload.
+     */
     private static final int WINDOWS_TO_BEGIN = 5;
 
-    /** Of the thread's time; one that has more to itself is not overloaded, however long some calls wait. */
+    /** A loop that is busy for less than this fraction of the time is not overloaded, however long some calls wait. */
     private static final double BUSY_SHARE = 0.9;
 
-    /** Far behind, a thread refuses nearly all: callers go on sending all they have until the refusals reach them. */
+    /**
+     * A loop that is far behind sheds most calls, because callers keep sending at full rate until rejections reach
+     * them.
+     */
     private static final double TRIM_MIN = 0.2;
 
     private static final double TRIM_MAX = 1.3;
     private static final double TRIM_GAIN = 0.5;
 
-    /** What is left in a window of what was believed to be possible, where less is served. */
+    /**
+     * Decay per window of the peak service rate. The current rate cannot be used instead: it would collapse, because a
+     * loop that admits little is less efficient.
+     */
     private static final double POSSIBLE_KEPT = 0.99;
 
-    /** A wait below this part of the target is none. Half of it would prefer the first connections of each round. */
+    /**
+     * A delay below the target divided by this value counts as none. A divisor of 2 would favour the connections that
+     * are read first in each iteration.
+     */
     private static final int CAUGHT_UP_PART = 3;
 
-    /** So few calls of a class are always let in that their cost stays known. */
+    /** Minimum fraction of each class that is admitted, so that its cost can still be measured. */
     private static final double SHARE_MIN = 0.005;
 
     private final long targetNanos;
@@ -53,7 +67,7 @@ public final class LoopAdmission {
     private final RandomGenerator random;
 
     private final Map<Criticality, Load> loads = new EnumMap<>(Criticality.class);
-    /** What matters most comes first. */
+    /** Most critical first. */
     private final List<Load> inOrder = new ArrayList<>();
 
     private boolean begun;
@@ -65,15 +79,15 @@ public final class LoopAdmission {
     private int windowsOver;
     private boolean shedding;
     private double servedPerNano;
-    /** What could be served lately: a thread that is let little in is busy with little. */
+    /** Recent peak service rate. The current rate underestimates the capacity while few calls are admitted. */
     private double possiblePerNano;
 
     private double excess = 1;
 
-    /** The calls of one class. */
+    /** The state of one criticality class. */
     private static final class Load {
         private final long delayNanosMax;
-        /** While calls wait no longer than that, none of this class is shed. */
+        /** No call of this class is shed while the mean delay is at most this value. */
         private final long delayNanosBorne;
 
         private final long targetNanos;
@@ -87,14 +101,14 @@ public final class LoopAdmission {
             this.targetNanos = terms.delayNanosTarget(criticality);
         }
 
-        /** What part of what was served is let in, so that calls come to wait as long as the target. */
+        /** Returns the factor on the service rate that steers the delay towards the target. */
         double trim(long delayNanos) {
             double trim = 1 + TRIM_GAIN * (targetNanos - delayNanos) / targetNanos;
             return Math.max(TRIM_MIN, Math.min(TRIM_MAX, trim));
         }
     }
 
-    /** @param idleNanos how long the thread has had nothing to do, in all */
+    /** @param idleNanos supplies the loop's cumulative idle time */
     public LoopAdmission(AdmissionTerms terms, LongSupplier idleNanos, RandomGenerator random) {
         this.targetNanos = terms.delayTarget().toNanos();
         this.idleNanos = idleNanos;
@@ -107,9 +121,9 @@ public final class LoopAdmission {
     }
 
     /**
-     * Decides on the next call.
+     * Decides whether to admit a call.
      *
-     * @param waited how long it has waited at most, in nanoseconds
+     * @param waited upper bound of the call's queueing delay, in nanoseconds
      */
     public AdmissionDecision decide(Criticality criticality, long waited, long nowNanos) {
         if (!begun) {
@@ -122,12 +136,12 @@ public final class LoopAdmission {
         Load of = load(criticality);
         of.offered++;
         calls++;
-        // A few calls that their own sender has kept waiting for seconds must not pass for an overload.
+        // Cap the delay, so that a few calls that a slow sender delayed by seconds do not look like overload.
         waitedNanos += Math.min(waited, of.delayNanosMax);
         if (waited > of.delayNanosMax) {
             return AdmissionDecision.LATE;
         }
-        // Shares lag behind: a thread that has caught up would refuse calls, and then have nothing to do.
+        // Shares lag behind the load. Without this check, a loop that has caught up would shed calls and then sit idle.
         if (waited >= of.targetNanos / CAUGHT_UP_PART && !passes(of.share)) {
             return AdmissionDecision.SHED;
         }
@@ -135,7 +149,10 @@ public final class LoopAdmission {
         return AdmissionDecision.ADMITTED;
     }
 
-    /** Whether a call that was admitted and turns out to matter less than others of its kind may go on. */
+    /**
+     * Returns whether an admitted call may proceed after it turns out to declare a lower criticality than its
+     * operation's default.
+     */
     public boolean holds(Criticality usual, Criticality told) {
         double usually = load(usual).share;
         double now = load(told).share;
@@ -150,12 +167,12 @@ public final class LoopAdmission {
         return part >= 1 || random.nextDouble() < part;
     }
 
-    /** Whether calls are being shed. */
+    /** Returns whether calls are being shed. */
     public boolean isShedding() {
         return shedding;
     }
 
-    /** What came in proportion to what is let in: 1 where all is. */
+    /** Returns the ratio of offered to admitted load, which is 1 if nothing is shed. */
     public double excess() {
         return excess;
     }
@@ -165,7 +182,7 @@ public final class LoopAdmission {
         long idle = idleNanos.getAsLong();
         long busyNanos = Math.max(1, lengthNanos - (idle - idleBefore));
         long delayNanos = calls == 0 ? 0 : waitedNanos / calls;
-        // A long window says more than a short one: after a quiet second nothing is left of what was before.
+        // Weight by window length, so that a quiet second erases the history.
         double old = Math.pow(0.5, (double) lengthNanos / WINDOW_NANOS);
         for (Load load : inOrder) {
             load.perNano = load.perNano * old + (double) load.offered / lengthNanos * (1 - old);
@@ -178,7 +195,7 @@ public final class LoopAdmission {
         boolean busy = busyNanos > BUSY_SHARE * lengthNanos;
         windowsOver = busy && delayNanos > targetNanos ? windowsOver + 1 : 0;
         if (!shedding || busy) {
-            // Of a thread that has little to do, it says little what it gets done in a moment.
+            // The service rate of a lightly loaded loop says little about its capacity.
             double kept = shedding ? Math.pow(POSSIBLE_KEPT, (double) lengthNanos / WINDOW_NANOS) : 0;
             possiblePerNano = Math.max(servedPerNano, possiblePerNano * kept);
         }

@@ -5,15 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The accounts of callers whose home a node is: each fills at the caller's rate, up to its burst, and nodes draw on it for
- * the calls that they let in.
+ * The quota accounts of the callers whose home is this node. Each account is a token bucket that refills at the
+ * caller's rate up to its burst. Nodes draw from it for the calls that they admit. Thread-safe.
  *
  * <p>Source: Elhemali et al., "Amazon DynamoDB: A Scalable, Predictably Performant, and Fully Managed NoSQL Database
- * Service" (USENIX ATC 2022), global admission control. May be used by many threads.
+ * Service" (USENIX ATC 2022), global admission control.
  */
 public final class QuotaAccounts {
 
-    /** Accounts that are kept; that of whoever was quiet the longest is forgotten, and full when it is opened again. */
+    /** Maximum accounts. The least recently used one is evicted, and is full when it is next opened. */
     static final int ACCOUNTS_MAX = 10_000;
 
     private final QuotaTerms terms;
@@ -33,7 +33,7 @@ public final class QuotaAccounts {
         this.terms = terms;
     }
 
-    /** Draws calls: as many as are wanted, or are there. */
+    /** Withdraws up to {@code wanted} calls and returns the number granted. */
     public synchronized long draw(String caller, long wanted, long nowNanos) {
         Account account = accounts.computeIfAbsent(caller, name -> {
             Account opened = new Account();

@@ -2,16 +2,18 @@
 package io.tagbahn.server.admission;
 
 /**
- * How much each caller may use of the whole cluster.
+ * The cluster-wide rate limit for each caller.
  *
- * @param perSecond calls; 0 where there is no limit
- * @param burst calls that a quiet caller saves up in its account
+ * @param perSecond calls per second, or 0 for no limit
+ * @param burst calls that an idle caller can accumulate
  */
 public record QuotaTerms(long perSecond, long burst) {
 
     public QuotaTerms {
         if (perSecond < 0 || (perSecond > 0 && burst < 1)) {
-            throw new IllegalArgumentException("perSecond " + perSecond + ", burst " + burst);
+            throw new IllegalArgumentException(
+                    "perSecond must be at least 0, and burst at least 1 if perSecond is positive; got perSecond "
+                            + perSecond + ", burst " + burst);
         }
     }
 
@@ -20,8 +22,8 @@ public record QuotaTerms(long perSecond, long burst) {
     }
 
     /**
-     * What an account or a share holds at most: the burst, but more than half a second of the rate. All that a caller gets
-     * between two draws has to fit, also where a draw is late.
+     * Returns the capacity of an account or a share: the burst, but more than half a second of the rate. It must hold
+     * all calls between two draws, even if a draw is late.
      */
     long callsMax() {
         return Math.max(burst, perSecond / 2 + 1);

@@ -5,7 +5,7 @@ import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.protocol.HealthVerdict;
 
-/** An instance that this node checks, and what it has found lately. */
+/** The health check state of one instance on this node. */
 final class CheckState {
 
     private static final long LONG_AGO_NANOS = Long.MAX_VALUE;
@@ -13,32 +13,35 @@ final class CheckState {
     Instance instance;
     HealthVerdict verdict;
 
-    /** Which entry of the schedule counts; those before are over. */
+    /** Number of the current schedule entry. Earlier entries are obsolete. */
     long turn;
-    /** Number of the check under way; 0 where none is. */
+    /** Number of the probe in flight, or 0 if there is none. */
     long probing;
-    /** Whether its last check took long; so may the first. */
+    /** Whether the last probe was slow. The first probe is assumed to be. */
     boolean slow = true;
 
     long begunNanos;
-    /** Whether its turn has come during the check under way, whose end puts it on the schedule again. */
+    /** Whether the next probe came due while one was in flight. It is scheduled when that one completes. */
     boolean overdue;
-    /** Number of the question to others under way; 0 where none is. */
+    /** Number of the pending confirmation request to other homes, or 0 if there is none. */
     long asking;
 
     int passedInRow;
     int failedInRow;
-    /** When its failures began; it stays so when they take it out. */
+    /** Start of the current run of failures. Unchanged when the instance is marked as failing. */
     long firstFailedNanos;
-    /** Whether the last check that could be made has passed, and when. */
+    /** Whether the last conclusive probe passed, and when. */
     boolean reached;
 
     long reachedNanos;
-    /** Whether a wave has kept it in, and no check has failed since the end of that. */
+    /**
+     * Whether the mass failure guard suppressed a failing verdict, and no probe has failed since the mass failure
+     * ended.
+     */
     boolean heldByWave;
 
     String reason = "";
-    /** How long ago this node found that it fails; only where it did. */
+    /** When this node declared the instance failing. Valid only if {@code declared} is set. */
     private long declaredNanos;
 
     private boolean declared;
@@ -65,7 +68,7 @@ final class CheckState {
         heldByWave = false;
         failedInRow = 0;
         passedInRow = Math.min(passedInRow + 1, HealthCheck.TIMES_MAX);
-        asking = 0; // what others found before says nothing any more
+        asking = 0; // a pending confirmation is now stale
     }
 
     void failed(String why, long nowNanos) {
@@ -78,7 +81,7 @@ final class CheckState {
         reason = why;
     }
 
-    /** What was found counts from now on. */
+    /** Makes a verdict the current one. */
     void adopt(HealthVerdict newVerdict) {
         if (newVerdict.failing() != verdict.failing()) {
             passedInRow = 0;

@@ -20,23 +20,23 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The checks of the instances that one node is to check: when each comes, and what is made of what is found.
+ * Schedules the health checks of one node and turns probe results into verdicts.
  *
- * <p>An instance that has failed often enough in a row doesn't count as failing before another home has found the same.
- * Where no other can say, this node's own word is enough after a whole interval of failures, unless so many have begun
- * to fail at once that the fault may be its own ({@link MassFailureGuard}); in such a wave all other homes are asked. An
- * instance that works again needs nobody's word, nor does one that this node may not check: nobody else would end its
- * failure.
+ * <p>An instance that reaches its failure threshold is marked as failing only after another home confirms the failure.
+ * If no other home can, this node decides alone after a full interval of failures, unless so many instances started
+ * failing at once that the fault may be local ({@link MassFailureGuard}). During such a mass failure, all other homes
+ * are asked to confirm. Recovery needs no confirmation. A failing verdict is also cleared if this node is not allowed
+ * to probe the instance, because no other node would clear it.
  *
- * <p>Instances that aren't known to answer soon get half of the checks under way at most, so that those that never
- * answer can't keep the others from being checked.
+ * <p>Instances that are not known to respond quickly get at most half of the concurrent probes, so that unresponsive
+ * instances cannot starve the others.
  */
 public final class HealthChecks {
 
-    /** A check comes up to this part of its interval earlier or later, so that those of many instances spread. */
+    /** Maximum deviation from the interval, as a fraction. Spreads out the probes of many instances. */
     private static final double JITTER = 0.05;
 
-    /** A check that takes so long is slow, whatever it finds. */
+    /** A probe that takes at least this long is slow, regardless of its result. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     private final HealthLimits terms;
@@ -45,7 +45,7 @@ public final class HealthChecks {
     private final PriorityQueue<Turn> schedule = new PriorityQueue<>(Comparator.comparingLong(Turn::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
     private final Set<Long> slowInFlight = new HashSet<>();
-    /** Turns of slow instances that have come; one of each at most. */
+    /** Due probes of slow instances, at most one per instance. */
     private final Queue<Turn> slowDue = new ArrayDeque<>();
 
     private final MassFailureGuard guard = new MassFailureGuard();
@@ -63,10 +63,10 @@ public final class HealthChecks {
     private long down;
     private long up;
 
-    /** When an instance is to be checked next. */
+    /** The scheduled time of an instance's next probe. */
     private record Turn(long atNanos, CheckState watched, long number) {}
 
-    /** An instance that this node is to check, and what is known of it. */
+    /** An instance to check, with its current verdict. */
     public record Subject(Instance instance, HealthVerdict verdict) {}
 
     public HealthChecks(HealthLimits terms, RandomGenerator random, long nowNanos) {
@@ -77,11 +77,11 @@ public final class HealthChecks {
     }
 
     /**
-     * Says which instances this node is to check from now on; all of them. Where they are too many, those that it checks
-     * keep their places.
+     * Replaces the set of instances that this node checks. If there are too many, those already being checked keep
+     * their slots.
      *
-     * @return the ends of failures of those that find no place, no more than checks may be under way; where there are
-     *     any, it is to be called again for the rest
+     * @return effects that clear the failing verdicts of instances without a slot, at most as many as the in-flight
+     *     limit; if there are any, call again for the rest
      */
     public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
         List<HealthEffect> effects = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class HealthChecks {
         for (Subject subject : subjects) {
             if (subject.instance().check().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "no check of " + subject.instance().id());
+                        "instance has no health check: " + subject.instance().id());
             }
             if (all.containsKey(subject.instance().id())) {
                 kept.add(subject.instance().id());
@@ -133,7 +133,7 @@ public final class HealthChecks {
         schedule.add(new Turn(atNanos, watched, watched.turn));
     }
 
-    /** Begins the checks that are due, as many as may be. */
+    /** Starts the probes that are due, within the rate and concurrency limits. */
     public List<HealthEffect> tick(long nowNanos) {
         double more = (nowNanos - budgetNanos) * 1e-9 * terms.perSecondMax();
         budget = Math.min(terms.perSecondMax(), budget + more);
@@ -157,12 +157,13 @@ public final class HealthChecks {
     private void begin(Turn turn, long nowNanos, List<HealthEffect> effects) {
         CheckState watched = turn.watched();
         if (watched.probing != 0) {
-            watched.overdue = true; // a time-out may be as long as the interval, and has to count
+            watched.overdue = true; // let the running probe finish: its timeout may be as long as the interval and must
+            // count
             return;
         }
         long interval = watched.check().interval().toNanos();
         long jittered = (long) (interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
-        // One that waited for others is not made up for.
+        // Do not catch up after a delayed probe.
         schedule(watched, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
         watched.probing = ++numbers;
         watched.begunNanos = nowNanos;
@@ -174,7 +175,7 @@ public final class HealthChecks {
         effects.add(new HealthEffect.Probe(watched.instance, watched.probing));
     }
 
-    /** Takes in what a check has found. */
+    /** Handles the result of a probe. */
     public List<HealthEffect> found(HealthEffect.Probe probe, ProbeResult finding, long nowNanos) {
         inFlight.remove(probe.number());
         slowInFlight.remove(probe.number());
@@ -224,7 +225,7 @@ public final class HealthChecks {
         return List.of(new HealthEffect.Ask(watched.instance, watched.asking, guard.isWave(all.values(), nowNanos)));
     }
 
-    /** Takes in what other homes have found; nothing of those that didn't answer. */
+    /** Handles the probe results of other homes. Homes that did not respond are omitted. */
     public List<HealthEffect> confirmed(HealthEffect.Ask ask, List<CheckResponse.Outcome> outcomes, long nowNanos) {
         CheckState watched = all.get(ask.instance().id());
         if (watched == null || watched.asking != ask.number() || watched.isFailing()) {
@@ -243,9 +244,9 @@ public final class HealthChecks {
             }
             if (watched.heldByWave) {
                 watched.heldByWave = false;
-                return List.of(); // this check may have begun before the network came back: the next one decides
+                return List.of(); // this probe may have started before the network recovered, so the next one decides
             }
-            // A wave shows within an interval: all that this node checks have had their turn by then.
+            // A mass failure shows within one interval, because every instance has been probed by then.
             if (nowNanos - watched.firstFailedNanos < watched.check().interval().toNanos()) {
                 return List.of();
             }
@@ -253,7 +254,7 @@ public final class HealthChecks {
         return List.of(new HealthEffect.Declare(watched.instance, true, watched.reason));
     }
 
-    /** Takes in that what was found is kept from now on. */
+    /** Records that a verdict was stored. */
     public void declared(HealthEffect.Declare declare, HealthVerdict verdict, long nowNanos) {
         if (declare.failing()) {
             down++;

@@ -3,21 +3,21 @@ package io.tagbahn.server.health;
 
 import io.tagbahn.model.Instance;
 
-/** Something that is to be done for the checks of an instance. */
+/** An action that {@link HealthChecks} asks its driver to perform. */
 public sealed interface HealthEffect {
 
     Instance instance();
 
-    /** To check it once; what is found goes to {@link HealthChecks#found}. */
+    /** Probe the instance once and pass the result to {@link HealthChecks#found}. */
     record Probe(Instance instance, long number) implements HealthEffect {}
 
     /**
-     * To have other homes check it once; what they find goes to {@link HealthChecks#confirmed}.
+     * Have other homes probe the instance once and pass their results to {@link HealthChecks#confirmed}.
      *
-     * @param everyone whether all of them are to, or the first that can
+     * @param everyone whether to ask all other homes, or only the first one that can probe it
      */
     record Ask(Instance instance, long number, boolean everyone) implements HealthEffect {}
 
-    /** To keep, and spread, that it fails from now on, or works; then {@link HealthChecks#declared}. */
+    /** Store and replicate a new verdict, then call {@link HealthChecks#declared}. */
     record Declare(Instance instance, boolean failing, String reason) implements HealthEffect {}
 }

@@ -2,11 +2,11 @@
 package io.tagbahn.server.health;
 
 /**
- * How much a node does for the checks of instances.
+ * Limits on the health checks of one node.
  *
- * @param instancesMax instances that it checks; more go by their heartbeats alone
- * @param perSecondMax checks that it begins within a second
- * @param inFlightMax checks under way at a time
+ * @param instancesMax maximum instances checked; further instances rely on heartbeats alone
+ * @param perSecondMax maximum probes started per second
+ * @param inFlightMax maximum concurrent probes
  */
 public record HealthLimits(int instancesMax, int perSecondMax, int inFlightMax) {
 
@@ -22,7 +22,7 @@ public record HealthLimits(int instancesMax, int perSecondMax, int inFlightMax) 
 
     private static void atLeastOne(String name, int value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " " + value + " < 1");
+            throw new IllegalArgumentException(name + " must be at least 1, got " + value);
         }
     }
 }

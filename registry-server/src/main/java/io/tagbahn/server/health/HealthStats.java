@@ -2,17 +2,17 @@
 package io.tagbahn.server.health;
 
 /**
- * What a node has done for the checks of instances, since it started.
+ * A snapshot of a node's health check counters. Totals are counted since the node started.
  *
- * @param watched instances that it checks now
- * @param failing those of them that fail now
- * @param left instances that it should check and doesn't, being more than it may
- * @param unknown checks that could not be made
- * @param asked how often other homes were asked
- * @param heldByOthers verdicts not given since another home found the instance working
- * @param heldByWave verdicts not given since so many instances failed at once that the fault was taken to be here
- * @param down verdicts that an instance fails
- * @param up verdicts that an instance works again
+ * @param watched instances currently checked
+ * @param failing checked instances that are currently failing
+ * @param left instances not checked because the limit was reached
+ * @param unknown probes that could not be performed
+ * @param asked confirmation requests to other homes
+ * @param heldByOthers failing verdicts suppressed because another home's probe passed
+ * @param heldByWave failing verdicts suppressed by the mass failure guard
+ * @param down failing verdicts issued
+ * @param up recovery verdicts issued
  */
 public record HealthStats(
         int watched,
@@ -27,6 +27,6 @@ public record HealthStats(
         long down,
         long up) {
 
-    /** Of a node that checks nothing. */
+    /** The stats of a node that checks no instances. */
     public static final HealthStats NONE = new HealthStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 }

@@ -5,19 +5,24 @@ import java.time.Duration;
 import java.util.Collection;
 
 /**
- * Whether so many instances have begun to fail at about the same time that the fault is more likely to be this node's
- * own: since some moment {@value #LEAST} at least have begun to, and no more than that have passed a check.
+ * Detects a mass failure: so many instances started failing at about the same time that the fault is probably local.
+ * The condition is that, since some point in time, at least {@value #LEAST} instances started failing and no more than
+ * that number passed a probe.
  *
- * <p>What passed before that moment, or was never checked, says nothing of this node's network as it is now.
+ * <p>Instances that passed before that point, or were never probed, say nothing about the current state of this node's
+ * network.
  */
 final class MassFailureGuard {
 
     static final int LEAST = 5;
 
-    /** For how long a wave keeps an instance in where others pass, and one that was taken out is still part of it. */
+    /**
+     * How long a mass failure protects an instance while other probes pass, and how long an instance that was marked as
+     * failing still counts towards it. Without this bound, a single node would serve dead instances forever.
+     */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
-    /** What was worked out holds for so long: in a wave every instance asks. */
+    /** How long the result is cached. During a mass failure, every instance triggers an evaluation. */
     private static final long KEPT_NANOS = Duration.ofMillis(50).toNanos();
 
     private boolean known;
@@ -26,13 +31,16 @@ final class MassFailureGuard {
     private boolean anyPassed;
     private long passedNanos;
 
-    /** Takes in that a check has passed, of whatever instance. */
+    /** Records that a probe of any instance passed. */
     void passed(long nowNanos) {
         anyPassed = true;
         passedNanos = nowNanos;
     }
 
-    /** Whether a wave keeps an instance in: no longer once a check has passed a whole window after it began to fail. */
+    /**
+     * Returns whether a mass failure protects an instance. Protection ends once any probe passes a full window after
+     * the instance started failing.
+     */
     boolean holds(CheckState watched, Collection<CheckState> all, long nowNanos) {
         boolean outlasted = anyPassed && passedNanos - watched.firstFailedNanos >= WINDOW.toNanos();
         return !outlasted && isWave(all, nowNanos);
@@ -58,7 +66,7 @@ final class MassFailureGuard {
                 .mapToLong(watched -> nowNanos - watched.reachedNanos)
                 .sorted()
                 .toArray();
-        // Each beginning is tried as the moment, so that a few old failures don't let old passes count.
+        // Try each failure's start as the point in time, so that a few old failures do not make old passes count.
         int healthy = 0;
         for (int sick = LEAST; sick <= failingForNanos.length; sick++) {
             while (healthy < passedAgoNanos.length && passedAgoNanos[healthy] <= failingForNanos[sick - 1]) {

@@ -4,10 +4,10 @@ package io.tagbahn.server.health;
 import io.tagbahn.server.protocol.CheckResponse;
 
 /**
- * What one check of an instance came to.
+ * The result of one probe.
  *
- * @param reason why it failed, or why it could not be made; at most {@value #REASON_CHARS_MAX} characters
- * @param barred whether it could not be made because this node may not, which unlike other hindrances lasts
+ * @param reason why the probe failed or could not be performed; at most {@value #REASON_CHARS_MAX} characters
+ * @param barred whether this node is not allowed to probe the instance, which, unlike other obstacles, is permanent
  */
 public record ProbeResult(CheckResponse.Outcome outcome, String reason, boolean barred) {
 
@@ -17,7 +17,7 @@ public record ProbeResult(CheckResponse.Outcome outcome, String reason, boolean 
 
     public ProbeResult {
         if (barred && outcome != CheckResponse.Outcome.UNKNOWN) {
-            throw new IllegalArgumentException("barred and " + outcome);
+            throw new IllegalArgumentException("a barred probe must have outcome UNKNOWN, got " + outcome);
         }
         reason = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason;
     }
@@ -26,12 +26,15 @@ public record ProbeResult(CheckResponse.Outcome outcome, String reason, boolean 
         return new ProbeResult(CheckResponse.Outcome.FAILED, reason, false);
     }
 
-    /** The check could not be made, which says nothing of the instance. */
+    /** The probe could not be performed, which says nothing about the instance's health. */
     public static ProbeResult unknown(String reason) {
         return new ProbeResult(CheckResponse.Outcome.UNKNOWN, reason, false);
     }
 
-    /** This node may not make the check: where it is the one to, the instance goes by its heartbeats alone. */
+    /**
+     * This node is not allowed to probe the instance. If it is the responsible node, the instance relies on heartbeats
+     * alone.
+     */
     public static ProbeResult notAllowed(String reason) {
         return new ProbeResult(CheckResponse.Outcome.UNKNOWN, reason, true);
     }

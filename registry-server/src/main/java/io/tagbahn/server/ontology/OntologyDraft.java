@@ -5,7 +5,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
 
-/** A document that was read and is not in force, and what would be with it. */
+/** A parsed ontology document that is not active yet, with the closure that activating it would produce. */
 public final class OntologyDraft {
 
     private final Ontology ontology;
@@ -26,7 +26,7 @@ public final class OntologyDraft {
         return ontology;
     }
 
-    /** Its bytes, which nobody may change. */
+    /** Returns the document's bytes, which must not be modified. */
     public byte[] document() {
         return document;
     }
@@ -35,12 +35,12 @@ public final class OntologyDraft {
         return format;
     }
 
-    /** What is in force without it. */
+    /** Returns the current closure. */
     public Closure before() {
         return before;
     }
 
-    /** What would be in force with it. */
+    /** Returns the closure with this document applied. */
     public Closure after() {
         return after;
     }

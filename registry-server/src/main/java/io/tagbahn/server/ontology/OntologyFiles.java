@@ -8,23 +8,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Where documents are kept. Used by one thread at a time, but for reading. */
+/** Storage for ontology documents. Reads may be concurrent; other methods are called by one thread at a time. */
 public interface OntologyFiles {
 
     /**
-     * What is kept.
+     * Returns the heads of all stored documents. Damaged documents are set aside and omitted.
      *
-     * @throws IOException where it can't be read at all; what is damaged is set aside and left out
+     * @throws IOException if the storage cannot be read at all
      */
     List<OntologyHead> load() throws IOException;
 
-    /** Keeps a document, or that it was removed, in place of what there was of its IRI: whole or not at all. */
+    /** Atomically replaces the stored version of an IRI with a document or a tombstone. */
     void write(OntologyHead head, byte[] document) throws IOException;
 
-    /** The document of a head; absent where it was replaced or removed since. */
+    /** Returns the document of a head, or empty if it has been replaced or removed. */
     Optional<byte[]> read(OntologyHead head) throws IOException;
 
-    /** Documents that are gone with the process. */
+    /** Returns a store that does not persist documents. */
     static OntologyFiles inMemory() {
         return new OntologyFiles() {
             private final Map<OntologyHead, byte[]> documents = new ConcurrentHashMap<>();

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Documents in a folder, a file each: a line that says what it is, a line for each field, an empty line, the document.
+ * Stores ontology documents in a directory, one file per IRI. A file has seven header lines followed by the document:
+ * the format marker, IRI, version, content hash, media type, document length, and the SHA-256 of the preceding lines.
  *
- * <p>A file is replaced as a whole. One that is damaged is renamed and told of; the others are not affected.
+ * <p>Files are replaced atomically. A damaged file is renamed and logged, and does not affect the others.
  */
 public final class OntologyFolder implements OntologyFiles {
 
@@ -36,7 +37,7 @@ public final class OntologyFolder implements OntologyFiles {
 
     private final Path folder;
 
-    /** @param folder made when there is something to keep */
+    /** @param folder created on the first write */
     public OntologyFolder(Path folder) {
         this.folder = folder;
     }
@@ -72,7 +73,7 @@ public final class OntologyFolder implements OntologyFiles {
             try {
                 Kept kept = parse(Files.readAllBytes(file));
                 if (!file.equals(file(kept.head.iri()))) {
-                    throw new IOException("it is named after another IRI than " + kept.head.iri());
+                    throw new IOException("file name does not match the IRI " + kept.head.iri());
                 }
                 heads.add(kept.head);
             } catch (IOException e) {
@@ -85,7 +86,7 @@ public final class OntologyFolder implements OntologyFiles {
     private static void setAside(Path file, IOException reason) throws IOException {
         Path damaged = file.resolveSibling(file.getFileName() + ".damaged");
         Files.move(file, damaged, StandardCopyOption.REPLACE_EXISTING);
-        log.warn("an ontology can't be read from {}: {}; it is now {}", file, reason.getMessage(), damaged);
+        log.warn("cannot read ontology file {}: {}; moved it to {}", file, reason.getMessage(), damaged);
     }
 
     private static Kept parse(byte[] bytes) throws IOException {
@@ -97,14 +98,14 @@ public final class OntologyFolder implements OntologyFiles {
                 end++;
             }
             if (end == bytes.length) {
-                throw new IOException("its head is cut off");
+                throw new IOException("header is truncated");
             }
             lines[i] = new String(bytes, from, end - from, StandardCharsets.UTF_8);
             from = end + 1;
         }
         String head = String.join("\n", Arrays.copyOf(lines, HEADER_LINES - 1)) + "\n";
         if (!lines[0].equals(TITLE) || !lines[HEADER_LINES - 1].equals(Sha256.of(head))) {
-            throw new IOException("its head is damaged");
+            throw new IOException("header is damaged");
         }
         byte[] document = Arrays.copyOfRange(bytes, from, bytes.length);
         OntologyHead kept =
@@ -112,7 +113,7 @@ public final class OntologyFolder implements OntologyFiles {
         boolean whole =
                 kept.isRemoved() ? document.length == 0 : Sha256.of(document).equals(kept.contentHash());
         if (!whole || document.length != kept.bytes()) {
-            throw new IOException("the document is damaged");
+            throw new IOException("document is damaged");
         }
         return new Kept(kept, document);
     }
@@ -121,7 +122,7 @@ public final class OntologyFolder implements OntologyFiles {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new IOException("'" + text + "' is no number", e);
+            throw new IOException("'" + text + "' is not a number", e);
         }
     }
 
@@ -148,7 +149,7 @@ public final class OntologyFolder implements OntologyFiles {
         replace(file(head.iri()), out.toByteArray());
     }
 
-    /** At any time the file holds either the old document or the new one, whole. */
+    /** Replaces a file atomically, so that it always holds either the complete old or the complete new content. */
     private static void replace(Path file, byte[] bytes) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel = FileChannel.open(

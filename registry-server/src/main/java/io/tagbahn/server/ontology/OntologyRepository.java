@@ -30,10 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ontologies that a node holds: read, kept on disk, and compiled into one closure that is replaced as a whole.
+ * The ontologies of one node. Parses and persists the documents, and compiles them into one closure that is replaced
+ * atomically.
  *
- * <p>Everything that takes time runs on one executor, a document after the other; what is in force is read by any thread
- * through one reference.
+ * <p>All slow work runs on one executor, one document at a time. Any thread can read the active set through a volatile
+ * reference.
  */
 public final class OntologyRepository {
 
@@ -47,7 +48,7 @@ public final class OntologyRepository {
     private volatile Consumer<Closure> listener = closure -> {};
     private volatile boolean loaded;
 
-    /** @param executor runs one task after the other, in their order; may refuse some */
+    /** @param executor must run tasks sequentially, in submission order; may reject tasks */
     public OntologyRepository(OntologyTerms terms, OntologyFiles files, Executor executor) {
         this.terms = terms;
         this.files = files;
@@ -56,7 +57,9 @@ public final class OntologyRepository {
         this.present = OntologySet.empty(terms.scope());
     }
 
-    /** Who is told of each new closure before it is in force, on the executor, and may take its time. */
+    /**
+     * Sets the listener that receives each new closure before it becomes active. It runs on the executor and may block.
+     */
     public void onClosure(Consumer<Closure> newListener) {
         listener = newListener;
     }
@@ -65,28 +68,28 @@ public final class OntologyRepository {
         return terms;
     }
 
-    /** What is in force. */
+    /** Returns the active ontologies. */
     public OntologySet present() {
         return present;
     }
 
-    /** Whether all that is kept on disk is in force. */
+    /** Returns whether the persisted ontologies have been loaded. */
     public boolean isLoaded() {
         return loaded;
     }
 
     /**
-     * Reads what is kept on disk. A document that can't be read, or that this version takes for none any more, is left
-     * out, and told of.
+     * Loads the persisted ontologies. A document that cannot be read, or that this version rejects, is logged and
+     * skipped.
      *
-     * @throws UncheckedIOException at once where it can't be found out what is kept; the message says why
+     * @throws UncheckedIOException immediately, if the stored documents cannot be listed
      */
     public CompletionStage<Void> load() {
         List<OntologyHead> kept;
         try {
             kept = files.load();
         } catch (IOException e) {
-            throw new UncheckedIOException("the ontologies that are kept can't be read: " + e, e);
+            throw new UncheckedIOException("cannot read the stored ontologies: " + e, e);
         }
         return submit(() -> {
             Map<OntologyHead, Optional<Ontology>> read = new HashMap<>();
@@ -94,7 +97,7 @@ public final class OntologyRepository {
                 try {
                     read.put(head, read(head, head.isRemoved() ? new byte[0] : bytes(head)));
                 } catch (RegistryException | IOException e) {
-                    log.warn("the ontology {} is left out: {}", head.iri(), e.toString());
+                    log.warn("skipping ontology {}: {}", head.iri(), e.toString());
                 }
             }
             if (!read.isEmpty()) {
@@ -106,7 +109,7 @@ public final class OntologyRepository {
     }
 
     private byte[] bytes(OntologyHead head) throws IOException {
-        return files.read(head).orElseThrow(() -> new IOException("no document of " + head.iri()));
+        return files.read(head).orElseThrow(() -> new IOException("missing document for " + head.iri()));
     }
 
     private Optional<Ontology> read(OntologyHead head, byte[] document) {
@@ -121,9 +124,9 @@ public final class OntologyRepository {
     }
 
     /**
-     * Reads a document and compiles it with the others, and keeps nothing of it.
+     * Parses a document and compiles it with the active ones, without storing or activating it.
      *
-     * @return fails with {@link InvalidArgument} where it is none, or there is no room for it
+     * @return a stage that fails with {@link InvalidArgument} if the document is invalid or would exceed a limit
      */
     public CompletionStage<OntologyDraft> draft(Iri iri, RdfFormat format, Supplier<byte[]> document) {
         return submit(() -> {
@@ -143,29 +146,29 @@ public final class OntologyRepository {
         Optional<OntologyHead> known = set.head(iri.value()).filter(head -> !head.isRemoved());
         if (known.isEmpty() && set.present().size() >= terms.documentsMax()) {
             throw new InvalidArgument(
-                    "iri", "there are " + terms.documentsMax() + " ontologies, which is the most that are taken");
+                    "iri", "the limit of " + terms.documentsMax() + " ontologies is reached; remove one first");
         }
         long others = set.bytes() - known.map(OntologyHead::bytes).orElse(0);
         if (others + bytes > terms.bytesMax()) {
             throw new InvalidArgument(
                     "document",
-                    "the ontologies would have more than " + terms.bytesMax() + " bytes together, which is the most");
+                    "total size of all ontologies would exceed the limit of " + terms.bytesMax() + " bytes");
         }
     }
 
     /**
-     * Takes in a change, unless something is known that stands over it; done when what is known is in force.
+     * Applies a change unless it is already known or superseded. The stage completes once the result is active.
      *
-     * @return whether anything changed; fails with {@link InvalidArgument} where the document is none
+     * @return whether anything changed; fails with {@link InvalidArgument} if the document is invalid
      */
     public CompletionStage<Boolean> take(OntologyHead head, byte[] document) {
         return take(head, document, () -> {});
     }
 
     /**
-     * The same, where it is still wanted when its turn comes.
+     * Applies a change after a last check when it reaches the front of the queue.
      *
-     * @param admission is run first; what it throws ends the change
+     * @param admission runs first, and aborts the change by throwing
      */
     public CompletionStage<Boolean> take(OntologyHead head, byte[] document, Runnable admission) {
         return submit(() -> {
@@ -174,13 +177,13 @@ public final class OntologyRepository {
                 return false;
             }
             if (!head.isRemoved() && !Sha256.of(document).equals(head.contentHash())) {
-                throw new InvalidArgument("document", "is not what its hash says");
+                throw new InvalidArgument("document", "does not match its content hash");
             }
             Optional<Ontology> ontology = read(head, document);
             try {
                 files.write(head, document);
             } catch (IOException e) {
-                throw new RegistryFault("the ontology can't be kept on disk: " + e.getMessage(), e);
+                throw new RegistryFault("cannot write the ontology to disk: " + e.getMessage(), e);
             }
             Map<OntologyHead, Optional<Ontology>> change = new HashMap<>();
             change.put(head, ontology);
@@ -197,30 +200,31 @@ public final class OntologyRepository {
         present = next;
         changes.keySet()
                 .forEach(head -> log.info(
-                        "ontology {} is {} at version {}; the set is now {}",
+                        "ontology {} is {} at version {}; ontology set version is now {}",
                         head.iri(),
-                        head.isRemoved() ? "removed" : "in force",
+                        head.isRemoved() ? "removed" : "active",
                         head.version(),
                         next.closure().version()));
     }
 
     /**
-     * The document under an IRI.
+     * Reads the document of a head.
      *
-     * @return fails with {@link NotFound} where there is none
+     * @return a stage that fails with {@link NotFound} if that version is no longer stored
      */
     public CompletionStage<byte[]> document(OntologyHead head) {
         return submit(() -> {
             try {
                 return files.read(head)
-                        .orElseThrow(() -> new NotFound("no such version of " + head.iri() + " is held any more"));
+                        .orElseThrow(
+                                () -> new NotFound("the requested version of " + head.iri() + " is no longer stored"));
             } catch (IOException e) {
-                throw new RegistryFault("the ontology can't be read from disk: " + e.getMessage(), e);
+                throw new RegistryFault("cannot read the ontology from disk: " + e.getMessage(), e);
             }
         });
     }
 
-    /** Has something done in turn with documents. */
+    /** Runs a task on the repository's executor, in order with the document changes. */
     public <T> CompletionStage<T> submit(Supplier<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         try {
@@ -230,14 +234,14 @@ public final class OntologyRepository {
                 } catch (RegistryException e) {
                     done.completeExceptionally(e);
                 } catch (RuntimeException | Error e) {
-                    // An error as well: nobody else would tell the one who waits.
-                    log.error("work on ontologies failed", e);
-                    done.completeExceptionally(new RegistryFault("work on ontologies failed: " + e, e));
+                    // Catch Error too, or the caller would wait forever.
+                    log.error("ontology task failed", e);
+                    done.completeExceptionally(new RegistryFault("ontology task failed: " + e, e));
                 }
             });
         } catch (RejectedExecutionException e) {
             done.completeExceptionally(new Overloaded(
-                    "too many ontologies are being worked on at this node", Signal.TRY_ELSEWHERE, Optional.of(RETRY)));
+                    "too many pending ontology operations on this node", Signal.TRY_ELSEWHERE, Optional.of(RETRY)));
         }
         return done;
     }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The documents of a node at one moment, and what they come to. Immutable.
+ * An immutable snapshot of a node's ontologies and their closure.
  *
- * @param heads by IRI, those of removed documents among them
- * @param ontologies what was read of those that are there, by IRI
- * @param digest of all heads
+ * @param heads the latest head of each IRI, including tombstones
+ * @param ontologies the parsed ontologies by IRI, excluding removed ones
+ * @param digest a hash of all heads
  */
 public record OntologySet(
         Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, Closure closure, String digest) {
@@ -39,7 +39,7 @@ public record OntologySet(
         return new OntologySet(heads, ontologies, closure, Sha256.of(text.toString()));
     }
 
-    /** The ontologies as they would be after a change. */
+    /** Returns the ontologies as they would be after a change. */
     Map<String, Ontology> ontologiesAfter(OntologyHead head, Optional<Ontology> ontology) {
         Map<String, Ontology> after = new TreeMap<>(ontologies);
         after.remove(head.iri());
@@ -47,7 +47,7 @@ public record OntologySet(
         return after;
     }
 
-    /** This set after changes, of which each stands over what there is of its IRI. */
+    /** Returns this set with the changes applied. Each change must supersede the current head of its IRI. */
     OntologySet with(Map<OntologyHead, Optional<Ontology>> changes, OntologyScope scope) {
         Map<String, OntologyHead> newHeads = new TreeMap<>(heads);
         Map<String, Ontology> newOntologies = new TreeMap<>(ontologies);
@@ -66,18 +66,18 @@ public record OntologySet(
         return hashes;
     }
 
-    /** Of one IRI; absent where nothing was ever put under it. */
+    /** Returns the head of an IRI, or empty if nothing was ever stored under it. */
     public Optional<OntologyHead> head(String iri) {
         return Optional.ofNullable(heads.get(iri));
     }
 
-    /** Whether a change is known, or one that stands over it. */
+    /** Returns whether this set contains the change or one that supersedes it. */
     public boolean has(OntologyHead head) {
         OntologyHead known = heads.get(head.iri());
         return known != null && !head.standsOver(known);
     }
 
-    /** Documents that are there, in the order of their IRIs. */
+    /** Returns the heads of the documents that are not removed, sorted by IRI. */
     public List<OntologyHead> present() {
         List<OntologyHead> present = new ArrayList<>();
         for (OntologyHead head : heads.values()) {

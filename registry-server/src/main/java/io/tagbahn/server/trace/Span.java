@@ -7,26 +7,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a call that takes time, in a trace that is recorded. The span that a thread works for at present goes with the
- * work from thread to thread, where it is {@linkplain #carried carried}.
+ * A timed operation in a recorded trace. The current span is thread-local, and {@linkplain #carried wrappers} propagate
+ * it to other threads.
  */
 public interface Span {
 
-    /** The span as the parent of others, in the form of W3C Trace Context. */
+    /** Returns the W3C Trace Context {@code traceparent} value that makes this span the parent of others. */
     String traceParent();
 
-    /** A part of this one at this node, which asks another. */
+    /** Starts a child span for a call from this node to another node. */
     Span asking(String name, String node);
 
-    /** It is over; with what, if it failed. Further calls change nothing. */
+    /** Ends the span, with the error if it failed. Further calls have no effect. */
     void end(@Nullable Throwable error);
 
-    /** The span that this thread works for; null where nothing is recorded. */
+    /** Returns this thread's current span, or null if nothing is being recorded. */
     static @Nullable Span current() {
         return Current.SPAN.get();
     }
 
-    /** Works for a span, and for what the thread worked for before afterwards. */
+    /** Runs {@code work} with the given current span, then restores the previous one. */
     static <T> T within(@Nullable Span span, Supplier<T> work) {
         Span before = Current.SPAN.get();
         Current.SPAN.set(span);
@@ -41,7 +41,7 @@ public interface Span {
         }
     }
 
-    /** The same work, for the span that this thread works for now, whenever it is done. */
+    /** Wraps a task so that it runs with the span that is current now. */
     static Runnable carried(Runnable work) {
         Span span = Current.SPAN.get();
         return span == null
@@ -52,7 +52,7 @@ public interface Span {
                 });
     }
 
-    /** The same answer; what follows on it works for the span that this thread works for now. */
+    /** Wraps a stage so that its continuations run with the span that is current now. */
     static <T> CompletionStage<T> carried(CompletionStage<T> answer) {
         Span span = Current.SPAN.get();
         if (span == null) {
@@ -64,7 +64,7 @@ public interface Span {
         return carried;
     }
 
-    /** Where threads keep what they work for. */
+    /** Holds each thread's current span. */
     final class Current {
         private static final ThreadLocal<@Nullable Span> SPAN = new ThreadLocal<>();
 

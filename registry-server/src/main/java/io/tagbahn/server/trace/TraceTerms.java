@@ -4,21 +4,21 @@ package io.tagbahn.server.trace;
 import java.net.URI;
 
 /**
- * Where traces go, and how many.
+ * Configuration of trace export and sampling.
  *
- * @param endpoint of a collector that takes OTLP over HTTP, such as {@code http://127.0.0.1:4318/v1/traces};
- *     or of a Zipkin, which is known by its path, {@code /api/v2/spans}
- * @param share of the calls that come without a trace of their own which are recorded, 0 to 1
- * @param spansQueuedMax spans that wait to be sent; further ones are dropped
+ * @param endpoint an OTLP/HTTP collector, such as {@code http://127.0.0.1:4318/v1/traces}, or a Zipkin server,
+ *     recognized by the path {@code /api/v2/spans}
+ * @param share sampling ratio for calls that arrive without a trace context, 0 to 1
+ * @param spansQueuedMax maximum spans queued for export; further ones are dropped
  */
 public record TraceTerms(URI endpoint, double share, int spansQueuedMax) {
 
     public TraceTerms {
         if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("share " + share + " is not within 0..1");
+            throw new IllegalArgumentException("share must be between 0 and 1, got " + share);
         }
         if (spansQueuedMax < 1) {
-            throw new IllegalArgumentException("spansQueuedMax " + spansQueuedMax + " < 1");
+            throw new IllegalArgumentException("spansQueuedMax must be at least 1, got " + spansQueuedMax);
         }
     }
 

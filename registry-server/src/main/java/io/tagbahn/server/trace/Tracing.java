@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spans of one node, sent to a collector in batches by a thread of their own. A collector that is slow or away costs
- * spans and nothing else.
+ * Records the spans of one node and exports them in batches on a dedicated thread. A slow or unavailable collector
+ * causes dropped spans but does not affect requests.
  */
 public final class Tracing implements AutoCloseable {
 
@@ -49,7 +49,10 @@ public final class Tracing implements AutoCloseable {
     private final Tracer tracer;
     private final String node;
 
-    /** @param node the id of this node, and its version */
+    /**
+     * @param node the id of this node
+     * @param version the node's software version
+     */
     public Tracing(TraceTerms terms, String node, String version) {
         this.node = node;
         SpanExporter exporter = terms.isZipkin()
@@ -76,11 +79,11 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * The part of a call that this node answers.
+     * Starts a server span for an incoming call.
      *
-     * @param name of what is asked for
-     * @param traceParent where the caller says that the call belongs; one that is none counts for nothing
-     * @return null where it isn't recorded
+     * @param name the operation name
+     * @param traceParent the caller's {@code traceparent} value; ignored if it is malformed
+     * @return the span, or null if the call is not sampled
      */
     public @Nullable Span answering(String name, Optional<String> traceParent) {
         Context parent = traceParent
@@ -131,7 +134,7 @@ public final class Tracing implements AutoCloseable {
         }
     }
 
-    /** Sends what is left, within a few seconds. */
+    /** Flushes the queued spans, waiting at most a few seconds. */
     @Override
     public void close() {
         CompletableResultCode flushed = provider.shutdown();

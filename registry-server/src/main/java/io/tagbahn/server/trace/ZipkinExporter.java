@@ -21,8 +21,8 @@ import zipkin2.Endpoint;
 import zipkin2.codec.SpanBytesEncoder;
 
 /**
- * The way of spans to a Zipkin, which takes no OTLP by itself. OpenTelemetry no longer releases an exporter for it.
- * Called by the one thread that sends batches.
+ * Exports spans to Zipkin, which does not accept OTLP natively. OpenTelemetry no longer releases a Zipkin exporter.
+ * Called only by the batch export thread.
  *
  * @see <a href="https://zipkin.io/zipkin-api/">Zipkin's API, POST /spans</a>
  */
@@ -53,7 +53,7 @@ final class ZipkinExporter implements SpanExporter {
                 .build();
         try {
             HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-            response.body().close(); // the time-out doesn't cover a body
+            response.body().close(); // the timeout does not cover reading the body
             if (response.statusCode() / 100 != 2) {
                 return failed("status " + response.statusCode());
             }
@@ -69,7 +69,7 @@ final class ZipkinExporter implements SpanExporter {
 
     private CompletableResultCode failed(String why) {
         if (!failing) {
-            log.warn("spans are dropped until Zipkin at {} takes them: {}", endpoint.getHost(), why);
+            log.warn("dropping spans until Zipkin at {} accepts them: {}", endpoint.getHost(), why);
         }
         failing = true;
         return CompletableResultCode.ofFailure();

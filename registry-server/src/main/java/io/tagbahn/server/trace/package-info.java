@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Traces of calls through the nodes that take part in them, for whoever collects them. */
+/** Distributed tracing of calls across nodes, exported with OTLP or to Zipkin. */
 @NullMarked
 package io.tagbahn.server.trace;
 

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Those who wait for entries to come or go anywhere; belongs to the thread of the {@link WatchHub}. */
+/** Long polls that wait for any entry to be added or removed. Confined to the {@link WatchHub} thread. */
 final class EntryWaiters {
 
     private final WatchThread thread;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong();
 
-    /** Who waits; told by itself from all others. */
+    /** A waiting request, compared by identity. */
     private static final class Waiter {
         private final CompletableFuture<Boolean> woken;
 
@@ -30,7 +30,7 @@ final class EntryWaiters {
         this.thread = thread;
     }
 
-    /** Grows with each time that entries came or went; may be read by any thread. */
+    /** Returns a counter that increases whenever entries are added or removed. Safe to call from any thread. */
     long version() {
         return version.get();
     }
@@ -39,7 +39,7 @@ final class EntryWaiters {
         return waiting.size();
     }
 
-    /** @param seen the version when the caller looked last */
+    /** @param seen the version that the caller last saw */
     void add(long seen, Duration wait, CompletableFuture<Boolean> woken) {
         if (seen != version.get()) {
             woken.complete(true);
@@ -56,13 +56,13 @@ final class EntryWaiters {
         ended.whenComplete((done, error) -> end.cancel());
     }
 
-    /** Tells all that entries may have come or gone. */
+    /** Notifies all waiters that entries may have been added or removed. */
     void wake() {
         version.incrementAndGet();
         all().forEach(each -> each.woken.complete(true));
     }
 
-    /** Tells all that the node stops. */
+    /** Fails all waiters because the node is shutting down. */
     void stop() {
         all().forEach(each -> each.woken.completeExceptionally(WatchThread.stopping()));
     }

@@ -6,10 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Changes that were told and not looked at yet. Safe for use by any thread. */
+/** Accumulates changes from the feed until the watch thread processes them. Thread-safe. */
 final class PendingChanges {
 
-    /** Entries that are noted one by one; where there are more, everything is looked at. */
+    /** Maximum entries tracked individually. Beyond this, everything is treated as changed. */
     private static final int ENTRIES_MAX = 100_000;
 
     private final Set<String> entries = new HashSet<>();
@@ -18,15 +18,15 @@ final class PendingChanges {
     private boolean told;
 
     /**
-     * What was noted.
+     * A batch of accumulated changes.
      *
-     * @param entries under which something changed
-     * @param anything whether others may have changed as well
-     * @param came whether entries may have come or gone
+     * @param entries the entries that changed
+     * @param anything whether any other entry may have changed too
+     * @param came whether entries may have been added or removed
      */
     record Taken(List<String> entries, boolean anything, boolean came) {}
 
-    /** @return whether somebody has to take what is noted: nobody was told since it was taken last */
+    /** @return whether this is the first change since the last drain, in which case the caller must schedule one */
     synchronized boolean note(List<LoggedChange> changes) {
         for (LoggedChange change : changes) {
             entries.add(change.entry());
@@ -39,7 +39,7 @@ final class PendingChanges {
         return tell();
     }
 
-    /** Notes that anything may have changed; the same answer. */
+    /** Records that anything may have changed. Returns the same as {@link #note}. */
     synchronized boolean noteAnything() {
         anything = true;
         return tell();

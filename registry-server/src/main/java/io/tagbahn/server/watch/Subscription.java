@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A question that somebody waits for, or did a moment ago; belongs to the thread of the {@link WatchHub}. */
+/** A watched query with current or recent readers. Confined to the {@link WatchHub} thread. */
 final class Subscription {
 
     final WatchTarget target;
@@ -19,16 +19,16 @@ final class Subscription {
     WatchAnswer answer;
 
     boolean asking;
-    /** Whether something has changed since it was asked. */
+    /** Whether something changed after the query started. */
     boolean again;
 
     long askedNanos;
     long degradedSinceNanos;
-    /** Whether the last answer lacked something. */
+    /** Whether the last result was incomplete. */
     boolean degraded;
-    /** Whether {@link #answer} is older than the last time that it was asked. */
+    /** Whether {@link #answer} is older than the last run of the query. */
     boolean behind;
-    /** Why it could not be asked the last time. */
+    /** Why the last run failed, if it did. */
     @Nullable
     Throwable failure;
 
@@ -38,9 +38,9 @@ final class Subscription {
         this.target = target;
     }
 
-    /** A call that waits for the answer. */
+    /** A long poll that waits for the result. */
     static final class Reader {
-        /** Longer ones are of no answer, and not kept while their readers wait. */
+        /** A longer token cannot match any result, so it is not kept in memory. */
         static final int TOKEN_CHARS_MAX = 64;
 
         private static final String UNKNOWN = "";
@@ -48,15 +48,15 @@ final class Subscription {
         final Optional<String> token;
         final CompletableFuture<WatchHub.Told> told = new CompletableFuture<>();
         final Duration wait;
-        /** How long it may take to have an answer at all. */
+        /** Total time limit for obtaining any result. */
         final Duration patience;
 
         Scheduler.@Nullable Scheduled end;
-        /** Whether the answer was looked at since the reader came. */
+        /** Whether the reader's token has been compared with a result. */
         boolean looked;
-        /** Whether it came after the question was asked whose answer is next. */
+        /** Whether the reader arrived after the running query started. */
         boolean late;
-        /** Whether its time is over, so that the next answer is told whatever it is. */
+        /** Whether the wait has elapsed, so that the next result completes the poll even if it is unchanged. */
         boolean over;
 
         Reader(Optional<String> token, Duration wait, Duration patience) {

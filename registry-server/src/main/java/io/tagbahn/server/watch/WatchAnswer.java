@@ -10,29 +10,29 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/** An answer as of one moment, and the token by which a reader says that it has it. */
+/** A result of a watched query, with the watch token that identifies it. */
 public sealed interface WatchAnswer {
 
-    /** What an object takes besides its text. */
+    /** Estimated memory overhead of an object, excluding its text. */
     long FIXED_BYTES = 64;
 
-    /** Equal where the answers are, at any node. */
+    /** Returns a hash of the result. Equal results have equal tokens on every node. */
     String token();
 
     boolean degraded();
 
-    /** The nodes whose answer it is: what changes there changes it. */
+    /** Returns the nodes that produced the result. Changes on those nodes can change it. */
     Set<String> by();
 
-    /** Memory that it takes, about. */
+    /** Returns the approximate memory size in bytes. */
     long bytes();
 
-    /** Whether anything is known, so that it may be told. */
+    /** Returns whether any node responded, so that the result can be delivered. */
     default boolean isKnown() {
         return true;
     }
 
-    /** Who is found under entries. */
+    /** The result of an exact lookup. */
     record Found(LookupResult found, String token) implements WatchAnswer {
 
         @Override
@@ -60,7 +60,7 @@ public sealed interface WatchAnswer {
         }
     }
 
-    /** Who is found by meaning. */
+    /** The result of a semantic query. */
     record Matched(SemanticLookupResult found, String token) implements WatchAnswer {
 
         @Override
@@ -94,7 +94,7 @@ public sealed interface WatchAnswer {
         return new Found(found, token(hash));
     }
 
-    /** The diagnostics and the version of the ontologies are no part of what a reader waits for. */
+    /** The token excludes diagnostics and the ontology version, so changes to those do not wake readers. */
     static WatchAnswer of(SemanticLookupResult found) {
         long hash = 2;
         for (SemanticLookupResult.Found each : found.found()) {
@@ -117,7 +117,7 @@ public sealed interface WatchAnswer {
         return bytes;
     }
 
-    /** Whatever the order in which nodes name them. */
+    /** Hashes instances independently of their order. */
     private static long hash(List<InstanceView> peers) {
         List<Long> hashes = new ArrayList<>(peers.size());
         peers.forEach(peer -> hashes.add(ContentHash.of(peer.instance())));

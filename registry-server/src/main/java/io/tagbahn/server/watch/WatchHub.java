@@ -30,25 +30,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Those who wait for answers to change.
+ * Serves watches: long polls that wait for a query result to change.
  *
- * <p>A question is asked once for all who wait for its answer, and again only when something changed that may concern it:
- * the changes of all nodes that hold what is asked for are followed by one {@link ChangeFeed}. A token is a hash of the
- * answer, so nothing is kept of a reader that isn't waiting, any node can continue for another, and what changes while a
- * reader is away is told by one answer. All of this is done by one thread, and asks as other callers do.
+ * <p>Each distinct query runs once for all of its readers, and again only after a change that may affect it. One
+ * {@link ChangeFeed} follows the changes on all nodes that hold the queried data. A watch token is a hash of the
+ * result. There is therefore no state for a reader that is not waiting, any node can continue a watch, and all changes
+ * between two polls are delivered as one result.
+ *
+ * <p>All work runs on one thread, and queries use the same read path as other requests.
  */
 public final class WatchHub implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
 
-    /** Changes within this time make one new question; more time the more readers wait, so that answers stay few. */
+    /**
+     * Changes within this window are coalesced into one run. It grows with the number of readers, to limit the response
+     * rate.
+     */
     private static final Duration MERGED = Duration.ofMillis(50);
 
     private static final Duration MERGED_PER_READER = Duration.ofNanos(100_000);
     private static final Duration MERGED_MAX = Duration.ofSeconds(1);
-    /** How long a question is kept for a reader that comes back. */
+    /** How long a subscription without readers is kept for the next poll. */
     private static final Duration KEPT = Duration.ofSeconds(15);
-    /** How long an incomplete answer is not told to who holds another: longer than a question may take. */
+    /** How long an incomplete result is withheld from readers that already have one. Longer than the query timeout. */
     private static final Duration DEGRADED = Duration.ofSeconds(6);
 
     private static final Duration TICK = Duration.ofMillis(100);
@@ -57,7 +62,7 @@ public final class WatchHub implements AutoCloseable {
     private static final Duration ASKING = Duration.ofSeconds(5);
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
-    /** Questions that are being asked at a time. */
+    /** Maximum concurrent queries. */
     private static final int ASKED_MAX = 8;
 
     private final Cluster cluster;
@@ -69,7 +74,7 @@ public final class WatchHub implements AutoCloseable {
     private final PendingChanges noted = new PendingChanges();
     private final EntryWaiters entryWaiters;
 
-    // Of the thread only.
+    // This and the following fields are confined to the watch thread.
     private final Map<WatchTarget, Subscription> watched = new HashMap<>();
     private final WatchIndex index = new WatchIndex();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
@@ -81,7 +86,7 @@ public final class WatchHub implements AutoCloseable {
     private boolean stopping;
     private long lookedNanos;
 
-    /** @param cluster is asked like by any caller */
+    /** Creates a hub with its own thread. */
     public WatchHub(Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker) {
         this(
                 cluster,
@@ -100,7 +105,7 @@ public final class WatchHub implements AutoCloseable {
         this(cluster, inference, terms, ticker, thread, thread::close);
     }
 
-    /** @param timer by which all is done, one task at a time; it is not closed by this */
+    /** @param timer runs all tasks, one at a time; the hub does not close it */
     public WatchHub(
             Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker, Scheduler timer) {
         this(cluster, inference, terms, ticker, timer, () -> {});
@@ -145,18 +150,18 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** What a call that waits is told. */
+    /** The response to a long poll: the current token, and the result if it changed. */
     public record Told(String token, Optional<WatchAnswer> answer) {}
 
     // ------------------------------------------------------------ readers
 
     /**
-     * The answer to a question as soon as it is not the one that the reader has.
+     * Waits until the result of a query differs from the one that the reader has.
      *
-     * @param token of the answer that the reader has
-     * @param wait for a change; whether there was one already is looked at in any case
-     * @param patience most time in all
-     * @return without an answer where none came in time
+     * @param token the token of the reader's current result
+     * @param wait how long to wait for a change; the current result is checked even if this is zero
+     * @param patience total time limit
+     * @return an update, without a result if nothing changed in time
      */
     public CompletionStage<Told> watch(WatchTarget target, Optional<String> token, Duration wait, Duration patience) {
         Subscription.Reader reader = new Subscription.Reader(token, wait, patience);
@@ -170,15 +175,15 @@ public final class WatchHub implements AutoCloseable {
         return figures;
     }
 
-    /** Grows with every time that entries came or went somewhere; for {@link #awaitEntries}. */
+    /** Returns a counter for {@link #awaitEntries} that increases whenever entries are added or removed on any node. */
     public long entriesVersion() {
         return entryWaiters.version();
     }
 
     /**
-     * Completes when entries may have come or gone somewhere since a version, or with false at the end of the time.
+     * Completes with true once entries may have been added or removed since a version, or with false on timeout.
      *
-     * @param seen the version when the caller looked last
+     * @param seen the version that the caller last saw
      */
     public CompletionStage<Boolean> awaitEntries(long seen, Duration wait) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
@@ -208,7 +213,7 @@ public final class WatchHub implements AutoCloseable {
         feed.want();
         long nowNanos = ticker.getAsLong();
         if (of != null && of.readers.isEmpty() && nowNanos - of.idleSinceNanos > DEGRADED.toNanos()) {
-            of.degraded = false; // what was lacking when it was asked last is long ago
+            of.degraded = false; // the last incomplete result is too old to matter
         }
         if (of == null) {
             of = new Subscription(target);
@@ -227,11 +232,12 @@ public final class WatchHub implements AutoCloseable {
         if (answer != null && isKnown && reader.token.isPresent()) {
             tell(question, reader, answer);
         } else if (!question.asking) {
-            due.add(question); // one who begins finds what it registered just before: changes are told a moment later
+            due.add(question); // Query now, so that a new reader sees its own recent writes: the feed reports them
+            // slightly later.
             ask();
         } else {
             question.again = true;
-            reader.late = true; // what is being asked may be older than the reader's question
+            reader.late = true; // the running query may predate this reader's request
         }
     }
 
@@ -244,7 +250,8 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private static Overloaded tooMany() {
-        return new Overloaded("too many watches at this node", Signal.TRY_ELSEWHERE, Optional.empty());
+        return new Overloaded(
+                "too many watches on this node; retry on another node", Signal.TRY_ELSEWHERE, Optional.empty());
     }
 
     private void tell(Subscription question, Subscription.Reader reader, WatchAnswer answer) {
@@ -269,10 +276,12 @@ public final class WatchHub implements AutoCloseable {
         if (reader.token.isPresent() && isKnown) {
             reader.told.complete(new Told(reader.token.get(), Optional.empty()));
         } else {
-            // Whether it is unchanged nobody knows: another node may.
+            // This node cannot tell whether the result changed, but another node may.
             Throwable failure = question.failure;
             reader.told.completeExceptionally(
-                    failure != null ? failure : new NotReady("no answer could be had in time", Optional.empty()));
+                    failure != null
+                            ? failure
+                            : new NotReady("watch timed out before a result was available", Optional.empty()));
         }
     }
 
@@ -309,7 +318,7 @@ public final class WatchHub implements AutoCloseable {
         try {
             return index.concerned(entries);
         } catch (RuntimeException | Error e) {
-            log.error("which questions a change concerns can't be told: all are asked again", e);
+            log.error("cannot determine which watches a change affects; rerunning all of them", e);
             return List.copyOf(watched.keySet());
         }
     }
@@ -351,9 +360,9 @@ public final class WatchHub implements AutoCloseable {
         ask();
     }
 
-    // ------------------------------------------------------------ asking
+    // ------------------------------------------------------------ queries
 
-    /** Asks what is due, as far as it may. */
+    /** Starts the queries that are due, up to the concurrency limit. */
     private void ask() {
         List<Subscription> now = new ArrayList<>();
         long nowNanos = ticker.getAsLong();
@@ -368,7 +377,7 @@ public final class WatchHub implements AutoCloseable {
                 question.again = true;
                 each.remove();
             } else if (question.readers.isEmpty()) {
-                keep(question, null); // whoever comes next asks anew
+                keep(question, null); // the next reader reruns the query
                 each.remove();
             } else {
                 each.remove();
@@ -394,7 +403,7 @@ public final class WatchHub implements AutoCloseable {
         CompletionStage<WatchAnswer> answer;
         try {
             answer = question(question.target, deadlineNanos);
-        } catch (RuntimeException | Error e) { // else it would be being asked for ever
+        } catch (RuntimeException | Error e) { // Otherwise the query would be marked as running forever.
             answer = CompletableFuture.failedFuture(e);
         }
         answer.whenComplete((value, error) -> thread.submit(() -> answered(question, value, error)));
@@ -408,7 +417,7 @@ public final class WatchHub implements AutoCloseable {
         if (target instanceof WatchTarget.Meant meant) {
             return inference.match(meant.query(), deadlineNanos).thenApply(WatchAnswer::of);
         }
-        throw new IllegalArgumentException("no such target: " + target);
+        throw new IllegalArgumentException("unknown watch target: " + target);
     }
 
     private void answered(Subscription question, @Nullable WatchAnswer answer, @Nullable Throwable error) {
@@ -444,18 +453,18 @@ public final class WatchHub implements AutoCloseable {
         } else if (question.again) {
             askLater(question, MERGED);
         } else if (!feed.followed().containsAll(answer.by())) {
-            askLater(question, LOOK); // what changes at the node that answered is not told of
+            askLater(question, LOOK); // the feed does not follow a node that responded
         }
     }
 
-    /** Keeps an answer for who comes next, where there is room for it. */
+    /** Caches a result for later readers if it fits in the memory limit. */
     private void keep(Subscription question, @Nullable WatchAnswer answer) {
         bytes -= question.answer == null ? 0 : question.answer.bytes();
         question.answer = answer != null && bytes + answer.bytes() <= terms.bytesMax() ? answer : null;
         bytes += question.answer == null ? 0 : question.answer.bytes();
     }
 
-    /** To one who holds a complete answer, one that lacks something for a moment would look as if that were gone. */
+    /** A briefly incomplete result would look like a removal to a reader that has a complete one. */
     private static boolean isHeldBack(Subscription question, long nowNanos) {
         if (!question.degraded) {
             question.degradedSinceNanos = nowNanos;
@@ -464,10 +473,13 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private static NotReady unanswered() {
-        return new NotReady("no node that holds this could be reached", Optional.empty());
+        return new NotReady("no owner of the watched data is reachable", Optional.empty());
     }
 
-    /** What can't be asked for a moment holds up those who have an answer; what can never be asked is told to all. */
+    /**
+     * After a transient failure, readers that have a result keep waiting. A permanent failure is reported to all
+     * readers.
+     */
     private void failed(Subscription question, Throwable failure) {
         boolean isForGood = failure instanceof InvalidArgument;
         question.behind = true;
@@ -492,9 +504,9 @@ public final class WatchHub implements AutoCloseable {
         });
     }
 
-    // ------------------------------------------------------------ the end
+    // ------------------------------------------------------------ shutdown
 
-    /** Tells those who wait that the node stops, so that they go elsewhere and nobody waits for them. */
+    /** Fails all waiting readers at once, so that they move to another node and do not delay the shutdown. */
     @Override
     public void close() {
         feed.close();

@@ -19,25 +19,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which questions a change of an entry may concern.
+ * Finds the watched queries that a changed entry may affect.
  *
- * <p>A question for entries is found by these. One by meaning is filed under one of its terms: a tag that answers it has a
- * term that is narrower than that, or broader, and of each term of a tag it is known which terms it answers for. Of the
- * questions found so, those count that some changed tag matches.
+ * <p>Exact lookups are indexed by their entries. A semantic query is indexed under one of its terms: a matching tag has
+ * a term that is narrower or broader than that one, and the closure gives the terms that each term of a tag satisfies.
+ * A candidate found this way is affected only if a changed tag matches it.
  */
 final class WatchIndex {
 
     private final Map<String, Set<WatchTarget>> byEntry = new HashMap<>();
-    /** Under a term as it was asked for. */
+    /** Semantic queries by their own term. */
     private final Map<String, Set<WatchTarget.Meant>> byTerm = new HashMap<>();
-    /** Under all terms that are broader than the one that was asked for. */
+    /** Semantic queries by every term that is broader than their own. */
     private final Map<String, Set<WatchTarget.Meant>> byBroader = new HashMap<>();
 
     private final Set<WatchTarget.Meant> byNothing = new HashSet<>();
     private final Set<WatchTarget.Meant> meant = new HashSet<>();
     private Closure closure = Closure.empty();
 
-    /** What terms mean from now on. */
+    /** Sets the closure, and reindexes the semantic queries if it changed. */
     void closure(Closure now) {
         if (closure.version().equals(now.version())) {
             return;
@@ -93,7 +93,7 @@ final class WatchIndex {
         }
     }
 
-    /** One term of a pattern that every tag has to match. */
+    /** Picks one term of the pattern that every matching tag must match. */
     private static Optional<Iri> term(TagPattern pattern) {
         if (pattern instanceof TagPattern.Concept concept) {
             return Optional.of(concept.concept());
@@ -122,7 +122,7 @@ final class WatchIndex {
         }
     }
 
-    /** The questions whose answers may have changed. */
+    /** Returns the queries whose results may have changed. */
     Set<WatchTarget> concerned(Collection<String> entries) {
         Set<WatchTarget> concerned = new HashSet<>();
         entries.forEach(entry -> concerned.addAll(byEntry.getOrDefault(entry, Set.of())));
@@ -132,7 +132,7 @@ final class WatchIndex {
         return concerned;
     }
 
-    /** To ask again costs all nodes more than to see whether there is a tag that counts among those that changed. */
+    /** Matching the changed tags locally is cheaper than rerunning a query on all nodes. */
     private void addMeant(Collection<String> entries, Set<WatchTarget> concerned) {
         List<Tag> tags = new ArrayList<>();
         Set<WatchTarget.Meant> candidates = new HashSet<>(byNothing);
@@ -154,7 +154,7 @@ final class WatchIndex {
         try {
             return Optional.of(Tag.parse(entry));
         } catch (InvalidArgument e) {
-            return Optional.empty(); // nothing that has a meaning
+            return Optional.empty(); // not a tag, so it cannot match
         }
     }
 

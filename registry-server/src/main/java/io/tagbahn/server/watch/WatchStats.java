@@ -2,11 +2,11 @@
 package io.tagbahn.server.watch;
 
 /**
- * What is watched at a node, in numbers.
+ * A snapshot of the watches on a node.
  *
- * @param targets different questions
- * @param readers calls that wait for changes
- * @param bytes that questions and answers take
+ * @param targets distinct watched queries
+ * @param readers waiting long polls
+ * @param bytes approximate memory used by the queries and their cached results
  */
 public record WatchStats(int targets, int readers, long bytes) {
 

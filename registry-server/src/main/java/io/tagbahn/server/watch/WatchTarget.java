@@ -6,17 +6,17 @@ import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 import java.util.Optional;
 
-/** A question whose answer is watched. Equal questions are asked once for all who wait. */
+/** A watched query. Equal queries run once for all of their readers. */
 public sealed interface WatchTarget {
 
-    /** What is kept of each question, and of each of its entries, besides the text. */
+    /** Estimated memory overhead per query and per entry, excluding the text. */
     long FIXED_BYTES = 256;
 
-    /** Memory that it takes while it is watched, about: it is filed under each of its terms as well. */
+    /** Returns the approximate memory size in bytes, including the index entries. */
     long bytes();
 
     /**
-     * Who is found under some entries.
+     * An exact lookup of entries.
      *
      * @param entries in canonical spelling
      */
@@ -36,7 +36,7 @@ public sealed interface WatchTarget {
         }
     }
 
-    /** Who is found by meaning. */
+    /** A semantic query. */
     record Meant(MatchQuery query, Optional<Locality> near) implements WatchTarget {
 
         @Override

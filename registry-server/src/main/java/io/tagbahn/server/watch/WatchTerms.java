@@ -2,13 +2,14 @@
 package io.tagbahn.server.watch;
 
 /**
- * How much a node does for those who wait for changes.
+ * Limits on the watches of one node.
  *
- * @param targetsMax different questions that are watched; more are refused
- * @param bytesMax bytes of memory that these and their answers take; questions beyond it are refused, answers not kept
- * @param readersMax calls that wait; more are refused
- * @param changesMax comings and goings of entries that are kept for readers of the catalogue
- * @param changeBytesMax bytes of memory that these take
+ * @param targetsMax maximum distinct watched queries; further ones are rejected
+ * @param bytesMax memory limit for queries and cached results; beyond it, new queries are rejected and results are not
+ *     cached
+ * @param readersMax maximum waiting long polls; further ones are rejected
+ * @param changesMax maximum entry additions and removals retained for catalog readers
+ * @param changeBytesMax memory limit for those changes
  */
 public record WatchTerms(int targetsMax, long bytesMax, int readersMax, int changesMax, long changeBytesMax) {
 
@@ -22,7 +23,7 @@ public record WatchTerms(int targetsMax, long bytesMax, int readersMax, int chan
 
     private static void atLeastOne(String name, long value) {
         if (value < 1) {
-            throw new IllegalArgumentException(name + " " + value + " < 1");
+            throw new IllegalArgumentException(name + " must be at least 1, got " + value);
         }
     }
 }

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread of a {@link WatchHub}: a timer whose tasks never end each other, and that takes none once it is closed. */
+/**
+ * The thread of a {@link WatchHub}: a scheduler that isolates task failures and accepts no submissions after it is
+ * closed.
+ */
 final class WatchThread {
 
     private static final Duration NOW = Duration.ZERO;
@@ -20,16 +23,16 @@ final class WatchThread {
 
     private final Scheduler timer;
     private final Runnable endTimer;
-    /** Guarded by this, so that the task that comes last is certainly behind all others. */
+    /** Guarded by this, so that the final task is queued after all others. */
     private boolean closed;
 
-    /** @param endTimer what is done once the last task has run */
+    /** @param endTimer runs after the final task */
     WatchThread(Scheduler timer, Runnable endTimer) {
         this.timer = timer;
         this.endTimer = endTimer;
     }
 
-    /** Has something done, in the order of the calls; whoever waits for it is told where it is not done any more. */
+    /** Runs a task in submission order. If the thread is closed, fails {@code waiting} instead. */
     void submit(CompletableFuture<?> waiting, Runnable task) {
         boolean taken;
         synchronized (this) {
@@ -43,12 +46,12 @@ final class WatchThread {
         }
     }
 
-    /** Has something done that nobody waits for; not done where the node stops. */
+    /** Runs a task that nothing waits for. Drops it if the thread is closed. */
     void submit(Runnable task) {
         submit(new CompletableFuture<>(), task);
     }
 
-    /** Has something done that nobody takes back. */
+    /** Schedules a task that cannot be cancelled. */
     void soon(Duration delay, Runnable task) {
         timer.after(delay, () -> safely(task));
     }
@@ -61,11 +64,11 @@ final class WatchThread {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            log.error("work on watches failed", e);
+            log.error("watch task failed", e);
         }
     }
 
-    /** Takes nothing more, has a last task done, and ends. */
+    /** Stops accepting tasks, runs a final task, and shuts down. */
     void close(Runnable last, Duration most) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         synchronized (this) {
@@ -86,12 +89,12 @@ final class WatchThread {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("some of those who wait for changes were not told that the node stops", e);
+            log.warn("failed to notify some watchers of the shutdown", e);
         }
         endTimer.run();
     }
 
     static NotReady stopping() {
-        return new NotReady("the node is stopping", Optional.empty());
+        return new NotReady("node is shutting down", Optional.empty());
     }
 }

@@ -75,7 +75,7 @@ class HealthSimulationTest {
         CompletableFuture<ProbeResult> found = new CompletableFuture<>();
         cluster.at(Duration.ofMillis(5), () -> {
             boolean works = !cutOff.contains(node) && !dead.contains(instance.port());
-            found.complete(works ? ProbeResult.PASSED : ProbeResult.failed("the connection is refused"));
+            found.complete(works ? ProbeResult.PASSED : ProbeResult.failed("connection refused"));
         });
         return found;
     }

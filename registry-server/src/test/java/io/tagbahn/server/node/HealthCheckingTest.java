@@ -124,7 +124,7 @@ class HealthCheckingTest {
             assertThat(web.path("status").asText()).isEqualTo("OUT_OF_SERVICE");
             assertThat(web.path("ownStatus").asText()).isEqualTo("UP");
             assertThat(listed(node, "grpc").path("healthReason").asText()).isEqualTo("not serving (2)");
-            assertThat(listed(node, "tcp").path("healthReason").asText()).isEqualTo("the connection is refused");
+            assertThat(listed(node, "tcp").path("healthReason").asText()).isEqualTo("connection refused");
         }
 
         webStatus.set(204);

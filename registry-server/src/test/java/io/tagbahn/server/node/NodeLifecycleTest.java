@@ -39,7 +39,7 @@ class NodeLifecycleTest {
         Path ontologies = Files.createFile(folder.resolve("ontologies"));
         assertThatThrownBy(() -> Node.start(config()))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("ontologies that are kept")
+                .hasMessageContaining("stored ontologies")
                 .hasMessageContaining(ontologies.toString());
         awaitNoThreads();
         Files.delete(ontologies);

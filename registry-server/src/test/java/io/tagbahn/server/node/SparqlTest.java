@@ -387,24 +387,24 @@ class SparqlTest {
                 "SELECT * { SERVICE SILENT <CANARY> { ?s ?p ?o } }|SERVICE",
                 "SELECT * { ?s ?p ?o FILTER EXISTS { SERVICE <CANARY> { ?a ?b ?c } } }|SERVICE",
                 "SELECT * { { SELECT * { OPTIONAL { SERVICE <CANARY> { ?s ?p ?o } } } } }|SERVICE",
-                "SELECT * FROM <CANARY> { ?s ?p ?o }|nothing is fetched",
-                "SELECT * FROM NAMED <CANARY> { GRAPH ?g { ?s ?p ?o } }|nothing is fetched",
-                "SELECT * FROM <file:///etc/passwd> { ?s ?p ?o }|nothing is fetched",
-                "ASK { FILTER (<java:io.tagbahn.server.node.SparqlTest$Loaded>(1)) }|not offered",
-                "SELECT (<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o) AS ?x) { ?s ?p ?o }|not offered",
-                "SELECT * { ?s ?p ?o } ORDER BY <java:io.tagbahn.server.node.SparqlTest$Loaded>(?o)|not offered",
-                "SELECT (SUM(<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o)) AS ?x) { ?s ?p ?o }|not offered",
-                "SELECT ?x { ?s ?p ?o } GROUP BY (<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o) AS ?x)|not offered",
-                "SELECT * { ?s ?p ?o FILTER NOT EXISTS { FILTER (<java:x.Y>(?o)) } }|not offered",
-                "SELECT (<http://jena.apache.org/ARQ/js#eval>(?s) AS ?x) { ?s ?p ?o }|not offered",
-                "SELECT (<http://jena.apache.org/ARQ/function#systemProperty>(\"x\") AS ?x) {}|not offered",
-                "SELECT (<http://jena.apache.org/ARQ/function/aggregate#stdev>(?o) AS ?x) { ?s ?p ?o }|offered",
+                "SELECT * FROM <CANARY> { ?s ?p ?o }|remote graphs are not fetched",
+                "SELECT * FROM NAMED <CANARY> { GRAPH ?g { ?s ?p ?o } }|remote graphs are not fetched",
+                "SELECT * FROM <file:///etc/passwd> { ?s ?p ?o }|remote graphs are not fetched",
+                "ASK { FILTER (<java:io.tagbahn.server.node.SparqlTest$Loaded>(1)) }|not supported",
+                "SELECT (<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o) AS ?x) { ?s ?p ?o }|not supported",
+                "SELECT * { ?s ?p ?o } ORDER BY <java:io.tagbahn.server.node.SparqlTest$Loaded>(?o)|not supported",
+                "SELECT (SUM(<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o)) AS ?x) { ?s ?p ?o }|not supported",
+                "SELECT ?x { ?s ?p ?o } GROUP BY (<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o) AS ?x)|not supported",
+                "SELECT * { ?s ?p ?o FILTER NOT EXISTS { FILTER (<java:x.Y>(?o)) } }|not supported",
+                "SELECT (<http://jena.apache.org/ARQ/js#eval>(?s) AS ?x) { ?s ?p ?o }|not supported",
+                "SELECT (<http://jena.apache.org/ARQ/function#systemProperty>(\"x\") AS ?x) {}|not supported",
+                "SELECT (<http://jena.apache.org/ARQ/function/aggregate#stdev>(?o) AS ?x) { ?s ?p ?o }|supported",
                 "INSERT DATA { <urn:a> <urn:b> <urn:c> }|Encountered",
                 "LOAD <CANARY>|Encountered",
                 "SELECT (CALL(<java:x.Y>, 1) AS ?x) {}|Encountered",
                 "SELECT * { LATERAL { ?s ?p ?o } }|Encountered",
                 "JSON { \"a\": ?s } WHERE { ?s ?p ?o }|Encountered",
-                "SELECT * { ?t tb:satisfies ?what }|has to be given",
+                "SELECT * { ?t tb:satisfies ?what }|must be bound",
                 "SELECT * { ?t tb:satisfies \"_:b\" }|blank",
             })
     void whatReachesOutIsRefusedAndReachesNobody(String query, String reason) {
@@ -448,14 +448,14 @@ class SparqlTest {
                         HttpRequest.newBuilder(at("/v1/sparql")).POST(HttpRequest.BodyPublishers.ofString("CLEAR ALL")),
                         "content-type",
                         "application/sparql-update"),
-                "nothing is changed");
+                "SPARQL is read-only");
         assertRefused(
                 send(
                         HttpRequest.newBuilder(at("/v1/sparql"))
                                 .POST(HttpRequest.BodyPublishers.ofString("update=CLEAR+ALL")),
                         "content-type",
                         "application/x-www-form-urlencoded"),
-                "nothing is changed");
+                "SPARQL is read-only");
     }
 
     private static String doubled(int times) {
@@ -487,7 +487,7 @@ class SparqlTest {
         assertRefused(
                 post(PREFIXES + "SELECT (GROUP_CONCAT(?long) AS ?x) { BIND (\"" + "a".repeat(30_000)
                         + "\" AS ?long) ?s ?p ?o . ?s ?q ?r }"),
-                "characters in all");
+                "characters in total");
         assertRefused(
                 post(PREFIXES + "SELECT ?x { ?i tb:id ?id FILTER EXISTS { BIND (REPLACE(\"" + "a".repeat(5_000)
                         + "\", \"a\", \"" + "b".repeat(5_000) + "\") AS ?x) FILTER (STRLEN(?x) > 5) } }"),
@@ -553,7 +553,7 @@ class SparqlTest {
                 "SELECT (COUNT(DISTINCT " + made + ") AS ?c) { " + rows + "}",
                 "SELECT ?n { " + rows + "FILTER (isBlank(BNODE(" + made + "))) }",
                 "SELECT ?n { " + rows + "} ORDER BY CONCAT(" + "STR(?t),".repeat(700) + "'') LIMIT 1")) {
-            assertRefused(post(query), "characters in all");
+            assertRefused(post(query), "characters in total");
         }
         assertThat(post("SELECT (COUNT(*) AS ?c) { " + rows + "FILTER (!CONTAINS(LCASE(STR(?t)), STR(?n))) }")
                         .body())

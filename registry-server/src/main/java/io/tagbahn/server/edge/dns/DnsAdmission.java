@@ -11,8 +11,8 @@ import java.net.SocketAddress;
 import java.util.Optional;
 
 /**
- * The front door as queries of DNS meet it: each matters as a lookup does, and is its sender's, by the address, since
- * nothing else is known of who asks. Confined to one thread.
+ * Admission control for DNS queries. Every query has the criticality of a lookup and is charged to the quota of its
+ * source address, because DNS carries no other identity. Confined to one thread.
  */
 final class DnsAdmission {
 
@@ -28,7 +28,7 @@ final class DnsAdmission {
         this.times = times;
     }
 
-    /** Asked for with the first query, on the thread that it belongs to. */
+    /** Creates the gate on the first query, so that it is created on the event loop that owns it. */
     private Optional<AdmissionController.LoopGate> door() {
         if (!isKnown) {
             isKnown = true;
@@ -37,15 +37,15 @@ final class DnsAdmission {
         return door;
     }
 
-    /** Since when a query may have waited that was found just now. */
+    /** Returns the earliest time at which a query that was just read may have arrived. */
     long unreadSince(long nowNanos) {
         return times.unreadSince(nowNanos);
     }
 
     /**
-     * Whether a query is to be answered.
+     * Returns whether to serve a query.
      *
-     * @param sinceNanos since when it may have waited, by the same clock as now
+     * @param sinceNanos earliest possible arrival time of the query, on the same clock as {@code nowNanos}
      */
     boolean admits(SocketAddress sender, long sinceNanos, long nowNanos) {
         if (door().flatMap(loop -> loop.reject(KIND, nowNanos - sinceNanos, nowNanos))
@@ -60,12 +60,12 @@ final class DnsAdmission {
         }
     }
 
-    /** A query that was admitted waits for other nodes. */
+    /** Records that an admitted query started to wait for other nodes. */
     void waits() {
         door().ifPresent(loop -> loop.waitStarted(KIND));
     }
 
-    /** Such a query has its answer, after so long. */
+    /** Records that a query finished waiting for other nodes. */
     void answered(long tookNanos) {
         door().ifPresent(loop -> loop.waitEnded(KIND, tookNanos));
     }

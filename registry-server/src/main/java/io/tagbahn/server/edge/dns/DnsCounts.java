@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What happens at the DNS port, counted. */
+/** Live counters of the DNS server. */
 final class DnsCounts {
 
     /** In the order of {@link DnsStats#CODES}. */

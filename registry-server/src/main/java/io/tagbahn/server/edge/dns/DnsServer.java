@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A name server for one domain, in which the registry's services and concepts are names.
+ * An authoritative DNS server for one domain, which exposes the registry's services and concepts as names.
  *
- * <p>It has a thread of its own, so that whoever floods it holds up nobody else, and asks through the front door as
- * every other edge does.
+ * <p>The server has its own event loop, so a DNS flood does not delay the other APIs. Queries pass through admission
+ * control like any other request.
  */
 public final class DnsServer implements AutoCloseable {
 
@@ -40,7 +40,7 @@ public final class DnsServer implements AutoCloseable {
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
     private static final Duration SWEEP_MAX = Duration.ofSeconds(1);
 
-    /** How often a free port is looked for that is free for UDP as well as for TCP. */
+    /** Maximum attempts to find an ephemeral port that is free for both UDP and TCP. */
     private static final int PORTS_TRIED_MAX = 20;
 
     private static final int BACKLOG = 128;
@@ -102,19 +102,19 @@ public final class DnsServer implements AutoCloseable {
         var swept = loop.scheduleWithFixedDelay(tcp::closeIdle, sweepNanos, sweepNanos, TimeUnit.NANOSECONDS);
         bound.connections().closeFuture().addListener(ended -> swept.cancel(false));
         names.start();
-        log.info("DNS for {} is answered at {}", terms.domain(), address());
+        log.info("serving DNS for {} on {}", terms.domain(), address());
     }
 
-    /** The two sockets, at one port. */
+    /** The TCP and UDP sockets, which share one port number. */
     private record Bound(Channel connections, Channel datagrams) {}
 
     /**
-     * Binds and answers.
+     * Binds the port and starts serving queries.
      *
-     * @param front decides on each query whether it is answered
-     * @param self the host that others reach this node at
-     * @param random for the order of answers; used by one thread
-     * @throws UncheckedIOException where the port can't be had for UDP and TCP
+     * @param front decides whether to serve or shed each query
+     * @param self the advertised host of this node
+     * @param random shuffles the answer records; used by one thread only
+     * @throws UncheckedIOException if the port cannot be bound for both UDP and TCP
      */
     public static DnsServer start(
             DnsTerms terms,
@@ -135,7 +135,7 @@ public final class DnsServer implements AutoCloseable {
                 return new Bound(connections, bound(datagrams(udp).bind(both), both));
             } catch (UncheckedIOException e) {
                 connections.close().awaitUninterruptibly(CLOSE_BOUND.toMillis());
-                // A port that is free for one may be taken for the other.
+                // An ephemeral port that is free for TCP may be in use for UDP.
                 if (address.getPort() != 0 || tried == PORTS_TRIED_MAX) {
                     throw e;
                 }
@@ -174,7 +174,7 @@ public final class DnsServer implements AutoCloseable {
         return binding.channel();
     }
 
-    /** The address that is bound, for UDP and TCP. */
+    /** Returns the bound address, which is the same for UDP and TCP. */
     public InetSocketAddress address() {
         return (InetSocketAddress) bound.connections().localAddress();
     }
@@ -188,6 +188,6 @@ public final class DnsServer implements AutoCloseable {
         names.close();
         bound.connections().close().awaitUninterruptibly(CLOSE_BOUND.toMillis());
         bound.datagrams().close().awaitUninterruptibly(CLOSE_BOUND.toMillis());
-        loops.close(); // connections end with it
+        loops.close(); // also closes open connections
     }
 }

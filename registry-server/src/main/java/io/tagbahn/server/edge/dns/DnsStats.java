@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the DNS port has counted since it started.
+ * A snapshot of the DNS server's counters. Totals are counted since the server started.
  *
- * @param queriesUdp queries that came as datagrams
- * @param queriesTcp queries that came over connections
- * @param dropped datagrams that are no queries, and answers that nobody took
- * @param busy queries refused because the node had too much to do, or their sender had used up its quota
- * @param truncated answers from which some was left out
- * @param answers by code, as {@code noerror}
- * @param connectionsOpen open now
- * @param connectionsRefused closed as they came, because too many were open
- * @param connectionsTimedOut closed because no query or no reading came
- * @param names that are known, in all spellings taken together
+ * @param queriesUdp queries received over UDP
+ * @param queriesTcp queries received over TCP
+ * @param dropped datagrams that were not valid queries, and responses dropped because the socket was not writable
+ * @param busy queries shed because the node was overloaded or the sender had exhausted its quota
+ * @param truncated responses sent with the TC flag
+ * @param answers responses by response code, such as {@code noerror}
+ * @param connectionsOpen TCP connections that are currently open
+ * @param connectionsRefused TCP connections closed on accept because the connection limit was reached
+ * @param connectionsTimedOut TCP connections closed because the client neither sent a query nor read a response in time
+ * @param names known service names; names that differ only in case count once
  */
 public record DnsStats(
         long queriesUdp,
@@ -30,7 +30,7 @@ public record DnsStats(
         long connectionsTimedOut,
         int names) {
 
-    /** All codes that are ever answered. */
+    /** All response codes that the server can send. */
     public static final List<String> CODES =
             List.of("noerror", "formerr", "servfail", "nxdomain", "notimp", "refused", "badvers");
 

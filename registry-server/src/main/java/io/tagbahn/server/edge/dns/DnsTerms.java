@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What the DNS port offers, and what it takes in.
+ * Configuration and limits of the DNS server.
  *
- * @param listen for UDP and TCP alike; port 0 takes a free one
- * @param domain under which everything lies
- * @param ttl how long answers may be remembered, in whole seconds
- * @param negativeTtl how long it may be remembered that there is nothing, in whole seconds
- * @param concepts IRIs by the label that stands for them
- * @param udpBytesMax the longest answer over UDP to who takes as long a one, 512..4096
- * @param connectionsMax over TCP; more are closed as they come
- * @param idle how long a connection may take until its next query is whole
+ * @param listen address for both UDP and TCP; port 0 picks a free port
+ * @param domain the domain that contains all served names
+ * @param ttl TTL of answer records, in whole seconds
+ * @param negativeTtl TTL of negative responses, in whole seconds
+ * @param concepts concept IRIs by DNS label
+ * @param udpBytesMax maximum UDP response size for clients that advertise at least this size with EDNS, 512 to 4096
+ * @param connectionsMax maximum open TCP connections; further ones are closed on accept
+ * @param idle how long a TCP connection may take to deliver its next complete query
  */
 public record DnsTerms(
         InetSocketAddress listen,
@@ -32,27 +32,27 @@ public record DnsTerms(
         int connectionsMax,
         Duration idle) {
 
-    /** The longest answer that is understood without extensions. */
+    /** Maximum UDP response size for clients without EDNS. */
     public static final int UDP_BYTES_MIN = 512;
 
-    /** The longest query that is read, and the longest answer that can be asked for over UDP. */
+    /** Maximum query size, and the upper bound for the UDP response size. */
     public static final int UDP_BYTES_LIMIT = 4_096;
 
-    /** Leaves room for what stands before the domain in names that spell addresses. */
+    /** Leaves space for the labels that precede the domain in address names. */
     static final int DOMAIN_BYTES_MAX = 200;
 
     private static final Pattern DOMAIN = Pattern.compile("([A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?\\.?)+");
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
-    /** @throws InvalidArgument naming the field that is not legal */
+    /** @throws InvalidArgument naming the invalid field */
     public DnsTerms {
         if (!DOMAIN.matcher(domain).matches()) {
-            throw new InvalidArgument("domain", "labels of letters, digits, '-' and '_' with dots between are legal");
+            throw new InvalidArgument("domain", "must be dot-separated labels of letters, digits, '-' and '_'");
         }
         try {
             int bytes = DomainName.parse(domain).length();
             if (bytes > DOMAIN_BYTES_MAX) {
-                throw new InvalidArgument("domain", bytes + " bytes; at most " + DOMAIN_BYTES_MAX);
+                throw new InvalidArgument("domain", "must be at most " + DOMAIN_BYTES_MAX + " bytes, got " + bytes);
             }
         } catch (InvalidArgument e) {
             throw e.at("domain");
@@ -60,11 +60,15 @@ public record DnsTerms(
         wholeSeconds("ttl", ttl);
         wholeSeconds("negativeTtl", negativeTtl);
         if (negativeTtl.isZero()) {
-            throw new InvalidArgument("negativeTtl", "0 is not legal: every question for nothing would come here");
+            throw new InvalidArgument(
+                    "negativeTtl",
+                    "must be at least 1 s, got 0; without negative caching every "
+                            + "query for a missing name reaches this node");
         }
         if (udpBytesMax < UDP_BYTES_MIN || udpBytesMax > UDP_BYTES_LIMIT) {
             throw new InvalidArgument(
-                    "udpBytesMax", udpBytesMax + " is not within " + UDP_BYTES_MIN + ".." + UDP_BYTES_LIMIT);
+                    "udpBytesMax",
+                    "must be between " + UDP_BYTES_MIN + " and " + UDP_BYTES_LIMIT + ", got " + udpBytesMax);
         }
         queries(concepts);
         concepts = Map.copyOf(concepts);
@@ -76,11 +80,12 @@ public record DnsTerms(
 
     private static void wholeSeconds(String field, Duration time) {
         if (time.isNegative() || time.toMillis() % 1_000 != 0) {
-            throw new InvalidArgument(field, time.toMillis() + " ms; DNS knows whole seconds only");
+            throw new InvalidArgument(
+                    field, "must be a non-negative whole number of seconds, got " + time.toMillis() + " ms");
         }
     }
 
-    /** What each label asks for, by the label in lower case. */
+    /** Returns the semantic query of each concept label, keyed by the lower-case label. */
     Map<String, MatchQuery> queries() {
         return queries(concepts);
     }
@@ -90,7 +95,9 @@ public record DnsTerms(
         concepts.forEach((label, iri) -> {
             if (!LABEL.matcher(label).matches()) {
                 throw new InvalidArgument(
-                        "concepts", "'" + label + "' is no label: 1..63 letters, digits and '-', not at the ends");
+                        "concepts",
+                        "'" + label + "' is not a valid DNS label: use 1 to 63 letters, digits and "
+                                + "'-', with no leading or trailing '-'");
             }
             TagPattern pattern;
             try {
@@ -99,10 +106,10 @@ public record DnsTerms(
                 throw new InvalidArgument("concepts", label + ": " + e.reason());
             }
             if (!(pattern instanceof TagPattern.Concept)) {
-                throw new InvalidArgument("concepts", label + ": an IRI is legal");
+                throw new InvalidArgument("concepts", label + ": must be an IRI");
             }
             if (queries.put(DomainName.folded(label), MatchQuery.of(pattern)) != null) {
-                throw new InvalidArgument("concepts", "'" + label + "' stands there twice: case makes no difference");
+                throw new InvalidArgument("concepts", "duplicate label '" + label + "' (labels are case-insensitive)");
             }
         });
         return queries;

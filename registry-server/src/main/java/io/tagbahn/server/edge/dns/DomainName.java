@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A domain name as it travels: each label behind its length, the empty one of the root at the end (RFC 1035, section
- * 3.1). Names are told apart without regard to ASCII case and keep the case that they came in (RFC 4343).
+ * A domain name in wire format: length-prefixed labels, terminated by the empty root label (RFC 1035, section 3.1).
+ * Comparison ignores ASCII case, and the original case is preserved (RFC 4343).
  */
 final class DomainName {
 
     static final int BYTES_MAX = 255;
     static final int LABEL_BYTES_MAX = 63;
 
-    /** What stands for a label that is no text, or that holds a dot: no label of a name that means something. */
+    /** Placeholder for a label that is not valid UTF-8 or contains a dot. It never matches a served name. */
     private static final String NO_TEXT = "";
 
     private final byte[] wire;
@@ -30,14 +30,14 @@ final class DomainName {
     }
 
     /**
-     * The name that a text with dots stands for.
+     * Parses a name in dotted notation.
      *
      * @throws InvalidArgument with field {@code name}
      */
     static DomainName parse(String text) {
         String bare = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
         if (bare.isEmpty()) {
-            throw new InvalidArgument("name", "no label");
+            throw new InvalidArgument("name", "must have at least one label");
         }
         return of(List.of(bare.split("\\.", -1)));
     }
@@ -48,34 +48,35 @@ final class DomainName {
         for (String label : labels) {
             byte[] bytes = label.getBytes(StandardCharsets.UTF_8);
             if (bytes.length < 1 || bytes.length > LABEL_BYTES_MAX) {
-                throw new InvalidArgument("name", "a label of " + bytes.length + " bytes; 1..63 are legal");
+                throw new InvalidArgument("name", "label length must be between 1 and 63 bytes, got " + bytes.length);
             }
             out.write(bytes.length);
             out.writeBytes(bytes);
         }
         out.write(0);
         if (out.size() > BYTES_MAX) {
-            throw new InvalidArgument("name", out.size() + " bytes; at most " + BYTES_MAX);
+            throw new InvalidArgument("name", "must be at most " + BYTES_MAX + " bytes, got " + out.size());
         }
         return new DomainName(out.toByteArray());
     }
 
     /**
-     * Reads a name that has to be there in full: where it is the first in its message, it has nothing to point to.
+     * Reads an uncompressed name. The first name in a message cannot be compressed, because there is no earlier name to
+     * point to.
      *
-     * @throws CorruptedFrameException where it is no name
+     * @throws CorruptedFrameException if the name is malformed
      */
     static DomainName read(ByteBuf in) {
         int start = in.readerIndex();
         while (true) {
             int length = in.readUnsignedByte();
             if (length > LABEL_BYTES_MAX) {
-                throw new CorruptedFrameException("a label of length " + length);
+                throw new CorruptedFrameException("invalid label length " + length);
             }
             in.skipBytes(length);
             int bytes = in.readerIndex() - start;
             if (bytes > BYTES_MAX) {
-                throw new CorruptedFrameException("a name of more than " + BYTES_MAX + " bytes");
+                throw new CorruptedFrameException("name exceeds " + BYTES_MAX + " bytes");
             }
             if (length == 0) {
                 byte[] wire = new byte[bytes];
@@ -85,7 +86,7 @@ final class DomainName {
         }
     }
 
-    /** The same with labels in front. */
+    /** Returns this name with the given labels prepended. */
     DomainName below(String... labels) {
         List<String> all = new ArrayList<>(List.of(labels));
         all.addAll(labels());
@@ -112,7 +113,10 @@ final class DomainName {
         return labels;
     }
 
-    /** The labels in front of another name; absent where this one is not that name nor below it. */
+    /**
+     * Returns the labels that precede {@code above}, or empty if this name is neither {@code above} nor a subdomain of
+     * it.
+     */
     Optional<List<String>> labelsBelow(DomainName above) {
         List<String> labels = new ArrayList<>();
         int at = 0;
@@ -125,7 +129,7 @@ final class DomainName {
 
     private boolean endsLike(DomainName above, int from) {
         for (int i = 0; i < above.wire.length; i++) {
-            // Lengths are at most 63, below all letters: folding doesn't touch them.
+            // Length bytes are at most 63, which is below 'A', so case folding does not change them.
             if (folded(wire[from + i]) != folded(above.wire[i])) {
                 return false;
             }
@@ -155,7 +159,7 @@ final class DomainName {
         return text.indexOf('.') < 0 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : NO_TEXT;
     }
 
-    /** With A to Z in lower case, and nothing else changed. */
+    /** Converts A to Z to lower case and leaves all other characters unchanged. */
     static String folded(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

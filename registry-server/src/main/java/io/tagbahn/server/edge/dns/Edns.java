@@ -5,11 +5,11 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 
 /**
- * What a message says of the extensions that its sender knows (the OPT record of RFC 6891); its options are not read.
+ * An EDNS OPT pseudo-record (RFC 6891). Its options are ignored.
  *
- * @param atRoot whether its name is the root, as it has to be
- * @param udpBytes the longest datagram that the sender takes
- * @param ttl what stands where others have a time to live: extended code, version and flags
+ * @param atRoot whether the owner name is the root, as the RFC requires
+ * @param udpBytes the largest UDP payload that the sender accepts
+ * @param ttl the TTL field, which holds the extended response code, the version and the flags
  */
 record Edns(boolean atRoot, int udpBytes, long ttl) implements DnsRecord {
 
@@ -22,8 +22,8 @@ record Edns(boolean atRoot, int udpBytes, long ttl) implements DnsRecord {
     }
 
     /**
-     * What stands there in an answer: the upper bits of its code, the version that is spoken, and the one flag that is
-     * repeated (RFC 3225, section 3).
+     * Builds the TTL field of a response: the upper bits of the response code, EDNS version 0, and the DO flag copied
+     * from the query (RFC 3225, section 3).
      */
     static long answerTtl(int code, long askedTtl) {
         return (long) (code >> 4) << 24 | (askedTtl & WANTS_DNSSEC);

@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The names of the registry as DNS tells them apart: without regard to ASCII case. Confined to one thread.
+ * A case-insensitive index of service names. Confined to one thread.
  *
- * <p>The registry tells {@code Books} from {@code books}, DNS doesn't; this is how a question finds both without a look
- * at all names.
+ * <p>The registry distinguishes {@code Books} from {@code books}, but DNS does not. The index lets a query find both
+ * without scanning all names.
  */
 final class NamesByCase {
 
-    /** Names that are kept; of more, those in lower case are found all the same. */
+    /** Maximum indexed names. Lower-case names beyond the limit still resolve. */
     static final int NAMES_MAX = 1_000_000;
 
-    /** Spellings of one name that are answered together. */
+    /** Maximum case variants of one name that are merged into one response. */
     static final int SPELLINGS_MAX = 16;
 
     private final int namesMax;
     private final Map<String, List<String>> spellings = new HashMap<>();
-    /** How many names lie below one, as {@code books.eu} below {@code eu}. */
+    /** Number of subdomains of each name. For example, {@code books.eu} counts for {@code eu}. */
     private final Map<String, Integer> below = new HashMap<>();
 
     NamesByCase() {
@@ -36,7 +36,7 @@ final class NamesByCase {
         this.namesMax = namesMax;
     }
 
-    /** Takes in an entry of the catalogue, where it is a name that DNS can spell. */
+    /** Adds a catalog entry if it is a service name that DNS can represent. */
     void add(String entry) {
         if (!isName(entry)) {
             return;
@@ -71,12 +71,12 @@ final class NamesByCase {
         }
     }
 
-    /** All spellings of a name in lower case under which something is registered. */
+    /** Returns all registered case variants of a lower-case name. */
     List<String> spellings(String folded) {
         return spellings.getOrDefault(folded, List.of());
     }
 
-    /** Whether there is a name, or one below it. */
+    /** Returns whether the name or one of its subdomains exists. */
     boolean isThere(String folded) {
         return spellings.containsKey(folded) || below.containsKey(folded);
     }
@@ -93,13 +93,13 @@ final class NamesByCase {
         return parents;
     }
 
-    /** Whether an entry is a name, and one of labels that DNS can carry. */
+    /** Returns whether an entry is a service name that consists of valid DNS labels. */
     static boolean isName(String entry) {
         if (entry.indexOf('<') >= 0 || entry.length() > ServiceName.BYTES_MAX) {
             return false;
         }
         try {
-            // Only what has a colon can be an IRI.
+            // An entry without a colon cannot be an IRI.
             return (entry.indexOf(':') < 0 || Tag.parse(entry) instanceof ServiceName)
                     && DomainName.of(List.of(entry.split("\\.", -1))).length() > 0;
         } catch (InvalidArgument e) {

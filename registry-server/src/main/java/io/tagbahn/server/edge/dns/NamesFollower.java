@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps {@link NamesByCase} as the catalogue has them. Lives on one event loop. */
+/** Keeps a {@link NamesByCase} index in sync with the catalog. Confined to one event loop. */
 final class NamesFollower {
 
     private static final Logger log = LoggerFactory.getLogger(NamesFollower.class);
 
     private static final Duration WAIT = Duration.ofSeconds(30);
 
-    /** Between two pages of changes, so that many changes are read together. */
+    /** Delay between two polls, so that changes are read in batches. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ final class NamesFollower {
     private final EventLoop loop;
     private final DnsCounts counts;
     private @Nullable NamesByCase whole;
-    /** A copy that is being read; what was known before holds until then. */
+    /** The index that is being rebuilt. The previous index is served until this one is complete. */
     private @Nullable NamesByCase partial;
 
     private Optional<String> token = Optional.empty();
@@ -45,7 +45,7 @@ final class NamesFollower {
         this.counts = counts;
     }
 
-    /** Absent until they have been read once. */
+    /** Returns the index, or empty until the catalog has been read once. */
     Optional<NamesByCase> names() {
         return Optional.ofNullable(whole);
     }
@@ -75,7 +75,7 @@ final class NamesFollower {
         if (page == null) {
             Throwable cause = Futures.cause(error);
             if (!(cause instanceof RegistryException)) {
-                log.error("the catalogue can't be read", cause);
+                log.error("failed to read the catalog", cause);
             }
             again(RETRY);
             return;
@@ -94,7 +94,7 @@ final class NamesFollower {
         again(PAUSE);
     }
 
-    /** What a page goes into: a new copy where one begins, else the one that is being read or held. */
+    /** Returns the index to apply a page to: a new one after a reset, otherwise the partial or the current one. */
     private NamesByCase inWork(CatalogPage page) {
         NamesByCase held = partial != null ? partial : whole;
         if (held == null || page.reset()) {

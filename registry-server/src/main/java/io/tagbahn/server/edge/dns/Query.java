@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A query as it came in.
+ * A received DNS query.
  *
- * @param readable false where only its header could be read
- * @param questions one, if it is as it should be
- * @param extensions one or none, if it is as it should be
+ * @param readable false if only the header could be parsed
+ * @param questions exactly one in a well-formed query
+ * @param extensions OPT records; at most one in a well-formed query
  */
 record Query(
         int id,
@@ -43,12 +43,12 @@ record Query(
         return new Query(message.id(), message.opCode(), message.isRecursionDesired(), true, questions, extensions);
     }
 
-    /** Whether bytes begin as a query does; anything else gets no answer, least of all an answer. */
+    /** Returns whether the bytes start with a query header. Anything else, especially a response, is never answered. */
     static boolean isQuery(ByteBuf in) {
         return in.readableBytes() >= HEADER_BYTES && in.getByte(in.readerIndex() + 2) >= 0;
     }
 
-    /** What can be known of a query whose header only can be read. */
+    /** Builds a query from the header of a message whose body is malformed. */
     static Query unreadable(ByteBuf in, int begin) {
         int flags = in.getUnsignedShort(begin + 2);
         return new Query(

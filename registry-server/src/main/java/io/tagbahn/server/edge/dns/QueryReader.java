@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads queries, and makes of those that can't be read to their end what can be known of them.
+ * Decodes queries, falling back to the header alone if the body is malformed.
  *
- * <p>Netty's reader of datagrams, whose messages are the same as those of connections without their lengths.
+ * <p>Netty's datagram decoder also serves for TCP, because a TCP message without its length prefix has the same format.
  */
 final class QueryReader extends DatagramDnsQueryDecoder {
 
@@ -24,7 +24,7 @@ final class QueryReader extends DatagramDnsQueryDecoder {
         super(new RecordReader());
     }
 
-    /** @param packet that begins {@linkplain Query#isQuery as a query does} */
+    /** @param packet must start with a {@linkplain Query#isQuery query header} */
     Query read(ChannelHandlerContext context, DatagramPacket packet) {
         int begin = packet.content().readerIndex();
         List<Object> messages = new ArrayList<>(1);
@@ -32,7 +32,7 @@ final class QueryReader extends DatagramDnsQueryDecoder {
             decode(context, packet, messages);
             return Query.of((DnsQuery) messages.get(0));
         } catch (Exception e) {
-            log.debug("a query that can't be read: {}", e.toString());
+            log.debug("malformed DNS query: {}", e.toString());
             return Query.unreadable(packet.content(), begin);
         } finally {
             messages.forEach(ReferenceCountUtil::release);

@@ -4,10 +4,10 @@ package io.tagbahn.server.edge.dns;
 import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecordType;
 
-/** What is asked; it goes back byte for byte as it came. */
+/** The question of a query. The response echoes it byte for byte. */
 record Question(DomainName domainName, DnsRecordType type, int dnsClass) implements DnsQuestion {
 
-    /** What stands behind the name: type and class. */
+    /** Size of the type and class fields that follow the name. */
     private static final int FIXED_BYTES = 4;
 
     int length() {

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What one record of an answer says, without the name that it is said of. */
+/** The type and RDATA of a resource record, without its owner name. */
 final class RecordData {
 
     static final DnsRecordType HINFO = DnsRecordType.valueOf(13);
@@ -20,9 +20,9 @@ final class RecordData {
     private final Optional<Pointed> pointed;
 
     /**
-     * A name within the content whose address is worth telling as well.
+     * A name in the RDATA whose address belongs in the additional section (glue).
      *
-     * @param offset where the name begins in the content
+     * @param offset position of the name in the RDATA
      */
     record Pointed(DomainName name, int offset, InetAddress address) {}
 
@@ -40,7 +40,7 @@ final class RecordData {
         return new RecordData(typeOf(address), address.getAddress(), Optional.empty());
     }
 
-    /** SRV (RFC 2782); its name is written in full, as the RFC wants it. */
+    /** Creates an SRV record. The target name is not compressed, as RFC 2782 requires. */
     static RecordData service(int weight, int port, Host host, Zone zone) {
         DomainName name = zone.nameOf(host);
         ByteBuffer bytes = ByteBuffer.allocate(SERVICE_FIXED_BYTES + name.length())
@@ -58,7 +58,7 @@ final class RecordData {
         return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Pointed(name, 0, known)));
     }
 
-    /** What a question for everything is answered with (RFC 8482, section 4.2). */
+    /** Creates the minimal HINFO response to an ANY query (RFC 8482, section 4.2). */
     static RecordData nothingInParticular() {
         byte[] why = "RFC8482".getBytes(StandardCharsets.US_ASCII);
         ByteBuffer bytes = ByteBuffer.allocate(why.length + 2)
@@ -68,7 +68,11 @@ final class RecordData {
         return new RecordData(HINFO, bytes.array(), Optional.empty());
     }
 
-    /** @param negativeSeconds how long it may be remembered that there is nothing */
+    /**
+     * Creates the SOA record.
+     *
+     * @param negativeSeconds TTL of negative responses
+     */
     static RecordData authority(DomainName server, DomainName contact, long serial, long negativeSeconds) {
         ByteBuffer bytes = ByteBuffer.allocate(server.length() + contact.length() + 20)
                 .put(server.bytes())

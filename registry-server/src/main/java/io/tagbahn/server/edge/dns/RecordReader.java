@@ -9,15 +9,15 @@ import io.netty.handler.codec.dns.DnsRecordDecoder;
 import io.netty.handler.codec.dns.DnsRecordType;
 
 /**
- * Reads the records of queries: questions byte for byte, OPT, and of all others their type only.
+ * Decodes the records of a query: questions byte for byte, OPT records, and only the fixed fields of all others.
  *
- * <p>Netty's own reader makes a text of a name, which loses the bytes that have to go back.
+ * <p>Netty's default decoder converts names to strings, which loses bytes that the response must echo.
  */
 final class RecordReader implements DnsRecordDecoder {
 
     private static final int POINTER = 0xC0;
 
-    /** A record that nobody looks into. */
+    /** A record whose name and RDATA were skipped. */
     private record Unread(DnsRecordType type, int dnsClass, long timeToLive) implements DnsRecord {
         @Override
         public String name() {
@@ -32,8 +32,7 @@ final class RecordReader implements DnsRecordDecoder {
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
-    }) // as the interface has it: a record, of whatever type
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is dictated by DnsRecordDecoder
     public <T extends DnsRecord> T decodeRecord(ByteBuf in) {
         boolean atRoot = skipName(in);
         DnsRecordType type = DnsRecordType.valueOf(in.readUnsignedShort());
@@ -54,7 +53,7 @@ final class RecordReader implements DnsRecordDecoder {
                 return false;
             }
             if (length > DomainName.LABEL_BYTES_MAX) {
-                throw new CorruptedFrameException("a label of length " + length);
+                throw new CorruptedFrameException("invalid label length " + length);
             }
             in.skipBytes(length);
         }

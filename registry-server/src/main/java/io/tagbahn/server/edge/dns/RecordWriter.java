@@ -7,10 +7,10 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordEncoder;
 import io.netty.handler.codec.dns.DnsRecordType;
 
-/** Writes the records of answers, which {@link Reply} has made ready: it had to know how long they are. */
+/** Writes response records. {@link Reply} has already encoded them, because it needs their sizes. */
 final class RecordWriter implements DnsRecordEncoder {
 
-    /** A record as it travels. */
+    /** A record in wire format. */
     static final class Ready implements DnsRecord {
         private final DnsRecordType type;
         private final byte[] bytes;
@@ -44,7 +44,7 @@ final class RecordWriter implements DnsRecordEncoder {
     @Override
     public void encodeQuestion(DnsQuestion question, ByteBuf out) {
         if (!(question instanceof Question asked)) {
-            throw new IllegalArgumentException("not a question that came in: " + question);
+            throw new IllegalArgumentException("expected a question decoded by RecordReader, got " + question);
         }
         asked.domainName().write(out);
         out.writeShort(asked.type().intValue());
@@ -54,7 +54,7 @@ final class RecordWriter implements DnsRecordEncoder {
     @Override
     public void encodeRecord(DnsRecord record, ByteBuf out) {
         if (!(record instanceof Ready ready)) {
-            throw new IllegalArgumentException("not a record of an answer: " + record);
+            throw new IllegalArgumentException("expected a pre-encoded record, got " + record);
         }
         out.writeBytes(ready.bytes);
     }

@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An answer that is being put together within a number of bytes.
+ * Builds a DNS response within a size limit.
  *
- * <p>Answers come first, at least one where any fits at all; then the addresses of the names in those that were kept,
- * as far as there is room. It is said to be truncated exactly where answers were left out (RFC 2181, section 9).
+ * <p>Answer records come first, at least one if any fits. The addresses of the names in those records follow in the
+ * additional section while there is space. The TC flag is set if and only if answer records were omitted (RFC 2181,
+ * section 9).
  */
 final class Reply {
 
-    /** What a record has between its name and its content: type, class, time to live, length. */
+    /** Size of the fields between a record's name and its RDATA: type, class, TTL and length. */
     private static final int FIXED_BYTES = 10;
 
     private static final int POINTER_BYTES = 2;
@@ -31,14 +32,14 @@ final class Reply {
     private final DnsResponse response;
     private final int udpBytesTaken;
     private int bytesLeft;
-    /** Where the next record begins. */
+    /** Offset of the next record. */
     private int at = Query.HEADER_BYTES;
 
     /**
-     * Begins one.
+     * Starts a response.
      *
-     * @param bytesMax of the whole message
-     * @param udpBytesTaken the longest datagram that may be sent here
+     * @param bytesMax maximum size of the whole message
+     * @param udpBytesTaken the UDP payload size that this server advertises
      */
     Reply(DnsResponse response, int bytesMax, int udpBytesTaken) {
         this.response = response;
@@ -47,9 +48,10 @@ final class Reply {
     }
 
     /**
-     * Says what was found.
+     * Writes the result of a query.
      *
-     * @param authority what goes with an answer that there is nothing, and for how long that holds
+     * @param authority the SOA record for negative responses
+     * @param authoritySeconds TTL of that record
      */
     void tell(Query query, Resolution found, Zone zone, RecordData authority, long authoritySeconds) {
         Question question = query.questions().get(0);
@@ -69,10 +71,10 @@ final class Reply {
         extensions.ifPresent(record -> response.addRecord(DnsSection.ADDITIONAL, record));
     }
 
-    /** Says no more than a code; the question goes back where it could be read. */
+    /** Writes only a response code, and echoes the question if it could be parsed. */
     void tell(Query query, DnsResponseCode code) {
         query.questions().stream().limit(1).forEach(question -> response.addRecord(DnsSection.QUESTION, question));
-        // What doesn't fit into the header is told in the upper bits of the extensions (BADVERS).
+        // The header holds four bits of the code. The OPT record carries the rest (BADVERS).
         response.setCode(DnsResponseCode.valueOf(code.intValue() & 0xF));
         query.extensions().stream()
                 .findFirst()
@@ -89,7 +91,7 @@ final class Reply {
         return new RecordWriter.Ready(DnsRecordType.OPT, record.array());
     }
 
-    /** A name in the message whose address is known, and where it begins. */
+    /** A name in the message that has a known address, and its offset in the message. */
     private record Told(RecordData.Pointed pointed, int at) {}
 
     private List<Told> addAnswers(Resolution found) {
@@ -127,7 +129,7 @@ final class Reply {
         return new byte[] {(byte) (0xC0 | offset >> 8), (byte) offset};
     }
 
-    /** Adds a record where there is room for it. */
+    /** Adds a record if it fits, and returns whether it did. */
     private boolean add(DnsSection section, byte[] owner, RecordData content, long seconds) {
         int length = owner.length + FIXED_BYTES + content.length();
         if (length > bytesLeft) {

@@ -5,10 +5,10 @@ import io.netty.handler.codec.dns.DnsResponseCode;
 import java.util.List;
 
 /**
- * What there is to say to a question.
+ * The result of resolving a question.
  *
- * @param answers in the order in which they are worth telling; none where there is nothing of the type asked for
- * @param seconds how long they may be remembered
+ * @param answers records in order of preference; empty if there are none of the requested type
+ * @param seconds TTL of the records
  */
 record Resolution(DnsResponseCode code, List<RecordData> answers, long seconds) {
 
@@ -21,7 +21,7 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long seconds) 
         answers = List.copyOf(answers);
     }
 
-    /** Whether it says for certain that there is nothing: then it says for how long. */
+    /** Returns whether this is an authoritative negative response (NXDOMAIN or NODATA), which needs an SOA record. */
     boolean isNegative() {
         return answers.isEmpty() && (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN));
     }

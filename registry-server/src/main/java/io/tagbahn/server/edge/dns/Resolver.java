@@ -39,15 +39,15 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the registry has to say to questions of DNS. Confined to one thread, on which it also goes on after lookups. */
+/** Resolves DNS questions against the registry. Confined to one thread, on which it also continues after a lookup. */
 final class Resolver {
 
     private static final Logger log = LoggerFactory.getLogger(Resolver.class);
 
-    /** No record of an answer is shorter. */
+    /** Minimum size of an answer record. */
     private static final int RECORD_BYTES_MIN = 16;
 
-    /** More at one address makes no difference. */
+    /** Caps the summed weight of one address, to prevent overflow. */
     private static final int WEIGHTS_MAX = Integer.MAX_VALUE - Instance.WEIGHT_MAX;
 
     private final Zone zone;
@@ -61,12 +61,12 @@ final class Resolver {
     private final Executor own;
 
     /**
-     * Puts them together.
+     * Creates a resolver.
      *
-     * @param seconds how long answers may be remembered
-     * @param self the host that others reach this node at
-     * @param names absent while they are not known yet
-     * @param own the thread that they are confined to
+     * @param seconds TTL of answer records
+     * @param self the advertised host of this node
+     * @param names supplies the name index, or empty until it is loaded
+     * @param own the thread that the resolver is confined to
      */
     Resolver(
             Zone zone,
@@ -89,7 +89,7 @@ final class Resolver {
         this.own = own;
     }
 
-    /** @param bytesMax room for the answer: no more instances are drawn than could fit */
+    /** @param bytesMax maximum response size, which bounds the number of instances selected */
     CompletionStage<Resolution> to(Question question, int bytesMax) {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
@@ -151,21 +151,21 @@ final class Resolver {
         }
         BiFunction<Collection<Instance>, Throwable, Resolution> what =
                 (found, error) -> error == null ? told(found, target, type, most) : failed(error, target);
-        // What the node knows by itself is there at once, and waits for nobody.
+        // A local lookup is already complete, so there is no need to switch threads.
         return there.toCompletableFuture().isDone() ? there.handle(what) : there.handleAsync(what, own);
     }
 
     private CompletionStage<Collection<Instance>> ofService(Target.Service service) {
         if (!NamesByCase.isName(service.asked())) {
-            throw new InvalidServiceName("no name that DNS can spell", service.asked());
+            throw new InvalidServiceName("not representable as a DNS name", service.asked());
         }
         List<String> spellings = spellings(service);
-        // What is no tag is refused here: any later refusal says nothing on whether the name is there.
+        // Reject invalid tags now: a later rejection would not show whether the name exists.
         spellings.forEach(Tag::parse);
         return discovery.tagDiscover(spellings, CallContext.NONE).thenApply(Resolver::distinct);
     }
 
-    /** Under what to look; a name that came up just now may not be known yet. */
+    /** Returns the case variants to look up. A newly registered name may not be indexed yet. */
     private List<String> spellings(Target.Service service) {
         List<String> known =
                 names.get().map(there -> there.spellings(service.folded())).orElse(List.of());
@@ -187,7 +187,7 @@ final class Resolver {
         Map<Object, Instance> instances = new LinkedHashMap<>();
         found.found().forEach(match -> addAll(match.peers(), instances));
         if (instances.isEmpty() && found.degraded()) {
-            throw new NotReady("nothing was found, and not all nodes could be asked", Optional.empty());
+            throw new NotReady("no instances found, and some nodes could not be queried", Optional.empty());
         }
         return instances.values();
     }
@@ -207,12 +207,12 @@ final class Resolver {
             return Resolution.REFUSED;
         }
         if (!(cause instanceof RegistryException)) {
-            log.error("a lookup failed", cause);
+            log.error("DNS lookup failed", cause);
         }
         return Resolution.FAILED;
     }
 
-    /** No instance may be called: then it matters whether the name is one at all. */
+    /** Chooses between NODATA and NXDOMAIN when no instance is available, depending on whether the name exists. */
     private Resolution none(Target.Instances target) {
         if (!(target.source() instanceof Target.Service service)) {
             return target.form() == Target.Form.NAMED_PORT ? Resolution.NO_SUCH_NAME : Resolution.NOTHING;
@@ -261,7 +261,7 @@ final class Resolver {
         Set<Service> places = new HashSet<>();
         for (Instance instance : instances) {
             OptionalInt port = port(instance, target);
-            // The same place twice would be the same record twice, or two that disagree.
+            // Two instances with the same host and port would produce duplicate or conflicting records.
             if (port.isPresent() && places.add(new Service(instance.host(), port.getAsInt(), 0))) {
                 weights.put(new Service(instance.host(), port.getAsInt(), instance.weight()), instance.weight());
             }
@@ -273,7 +273,7 @@ final class Resolver {
         return contents;
     }
 
-    /** Whoever asks for addresses knows nothing of weights: those of weight 0 are for when there are no others. */
+    /** A and AAAA records carry no weight, so addresses of weight 0 are returned only if there are no others. */
     private List<RecordData> addresses(Collection<Instance> instances, DnsRecordType type, int most) {
         Map<InetAddress, Integer> weights = new LinkedHashMap<>();
         for (Instance instance : instances) {

@@ -16,18 +16,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers queries, whatever way they came. Confined to one thread. */
+/** Handles queries from both UDP and TCP. Confined to one thread. */
 final class Responder {
 
     private static final Logger log = LoggerFactory.getLogger(Responder.class);
 
-    /** Queries that may wait for their answers; more are told that it failed. */
+    /** Maximum pending queries. Further queries get SERVFAIL. */
     static final int WAITING_MAX = 4_096;
 
     private static final int TCP_BYTES_MAX = 65_535;
     private static final int EXTENSIONS_VERSION = 0;
 
-    /** Whole zones are not handed out. */
+    /** Zone transfers are refused. */
     private static final Set<DnsRecordType> TRANSFERS = Set.of(DnsRecordType.AXFR, DnsRecordType.IXFR);
 
     private final Zone zone;
@@ -59,7 +59,7 @@ final class Responder {
         this.counts = counts;
     }
 
-    /** How long an answer may be that goes back as a datagram. */
+    /** Returns the maximum size of the UDP response to a query. */
     int udpBytesMax(Query query) {
         int taken =
                 query.extensions().stream().mapToInt(Edns::udpBytes).findFirst().orElse(DnsTerms.UDP_BYTES_MIN);
@@ -67,23 +67,23 @@ final class Responder {
     }
 
     /**
-     * Who has asked.
+     * The sender of a query.
      *
-     * @param sinceNanos since when the query may have waited
+     * @param sinceNanos earliest possible arrival time of the query
      */
     record Asker(SocketAddress address, long sinceNanos) {}
 
-    /** Whoever has sent a query that has been found just now. */
+    /** Returns the sender of a query that was just read. */
     Asker asker(SocketAddress address) {
         return new Asker(address, gate.unreadSince(ticker.getAsLong()));
     }
 
     /**
-     * Answers a query, now or later, on the same thread.
+     * Responds to a query, immediately or later, on the calling thread.
      *
-     * @param bytesMax of the answer
-     * @param response makes the message that becomes the answer
-     * @param ready is given the answer
+     * @param bytesMax maximum response size
+     * @param response creates the empty response message
+     * @param ready receives the finished response
      */
     void answer(Query query, Asker asker, int bytesMax, Supplier<DnsResponse> response, Consumer<DnsResponse> ready) {
         long beganNanos = ticker.getAsLong();
@@ -104,7 +104,7 @@ final class Responder {
                 gate.answered(ticker.getAsLong() - beganNanos);
             }
             if (error != null) {
-                log.error("a query failed", error);
+                log.error("DNS query failed", error);
             }
             ready.accept(
                     error == null
@@ -117,7 +117,7 @@ final class Responder {
         return TCP_BYTES_MAX;
     }
 
-    /** Why a query is not answered as it is. */
+    /** Returns the error code for a malformed or unsupported query, or empty if the query is valid. */
     private Optional<DnsResponseCode> refusal(Query query) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Optional.of(DnsResponseCode.NOTIMP);
@@ -141,7 +141,7 @@ final class Responder {
         return Optional.empty();
     }
 
-    /** Whoever is told of a failure asks another node, as DNS has no word for one that has too much to do. */
+    /** Sheds load with SERVFAIL. DNS has no code for overload, and SERVFAIL makes resolvers try another server. */
     private Optional<DnsResponseCode> busy(Asker asker, long nowNanos) {
         if (waiting < WAITING_MAX && gate.admits(asker.address(), asker.sinceNanos(), nowNanos)) {
             return Optional.empty();

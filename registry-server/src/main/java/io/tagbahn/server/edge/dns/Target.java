@@ -4,53 +4,53 @@ package io.tagbahn.server.edge.dns;
 import io.tagbahn.semantics.MatchQuery;
 import java.net.InetAddress;
 
-/** What a name of DNS stands for. */
+/** The object that a queried name refers to. */
 sealed interface Target {
 
     /** A name outside the domain. */
     record Foreign() implements Target {}
 
-    /** The domain itself. */
+    /** The zone apex: the domain itself. */
     record Apex() implements Target {}
 
-    /** A name that has others below it and nothing of its own. */
+    /** An empty non-terminal: a name with subdomains but no records. */
     record Empty() implements Target {}
 
-    /** A name that nothing has. */
+    /** A name that does not exist. */
     record Nowhere() implements Target {}
 
-    /** The name of the server that answers for the domain. */
+    /** The name of the domain's authoritative server. */
     record NameServer() implements Target {}
 
-    /** A name that spells an address. */
+    /** A name that encodes an IP address. */
     record Address(InetAddress address) implements Target {}
 
-    /** Instances of the registry. */
+    /** A set of registered instances. */
     record Instances(Source source, Form form, String port) implements Target {
 
-        /** @param port folded; empty where the form names none */
+        /** @param port the lower-case port name; empty unless the form is {@code NAMED_PORT} */
         public Instances {
             if (port.isEmpty() == (form == Form.NAMED_PORT)) {
-                throw new IllegalArgumentException("port '" + port + "' in a name of form " + form);
+                throw new IllegalArgumentException("port name '" + port + "' is invalid for name form " + form);
             }
         }
     }
 
-    /** Whose instances. */
+    /** Selects the instances. */
     sealed interface Source {}
 
     /**
-     * Those of a service.
+     * The instances of a service.
      *
-     * @param asked the name as it was asked for
+     * @param asked the name as it was queried
      * @param folded the name in lower case
      */
     record Service(String asked, String folded) implements Source {}
 
-    /** Those that offer a concept. */
+    /** The instances that offer a concept. */
     record Concept(MatchQuery query) implements Source {}
 
-    /** How a name says what it wants of instances. */
+    /** The syntactic form of a name, which determines the records it has. */
     enum Form {
         /** {@code NAME}: addresses, or the main port with SRV. */
         PLAIN,
@@ -58,7 +58,7 @@ sealed interface Target {
         MAIN_PORT,
         /** {@code _PORT._tcp.NAME}: SRV for a named port (RFC 2782). */
         NAMED_PORT,
-        /** {@code _tcp.NAME}: a name between two others. */
+        /** {@code _tcp.NAME}: an empty non-terminal above the named ports. */
         BETWEEN
     }
 }

@@ -24,17 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries that come over connections, many on one and before the answers to those before (RFC 7766).
+ * Serves DNS over TCP, with pipelining (RFC 7766).
  *
- * <p>A connection is closed that doesn't bring a whole query, or take an answer, for as long as it may be idle.
+ * <p>A connection is closed if it neither delivers a complete query nor reads a response within the idle timeout.
  */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TcpPort extends ChannelInitializer<SocketChannel> {
 
     private static final Logger log = LoggerFactory.getLogger(TcpPort.class);
 
-    /** Queries of one connection that may wait for their answers; at it, the connection is not read. */
+    /** Maximum pending queries per connection. Reading pauses at this limit. */
     private static final int WAITING_MAX = 64;
 
     private static final int LENGTH_BYTES = 2;
@@ -78,7 +78,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
                 .addLast("answers", connection);
     }
 
-    /** Closes connections that have made no headway for too long. */
+    /** Closes connections that made no progress within the idle timeout. */
     void closeIdle() {
         long nowNanos = ticker.getAsLong();
         for (Connection connection : Set.copyOf(connections)) {
@@ -100,7 +100,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf message, List<Object> out) {
             if (!Query.isQuery(message)) {
-                throw new CorruptedFrameException("no query");
+                throw new CorruptedFrameException("message is not a DNS query");
             }
             SocketChannel channel = (SocketChannel) context.channel();
             DatagramPacket packet = new DatagramPacket(message, channel.localAddress(), channel.remoteAddress());
@@ -108,14 +108,14 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
         }
     }
 
-    /** A query that hasn't begun to be answered. */
+    /** A query that was read but not yet dispatched. */
     private record Unbegun(Query query, Responder.Asker asker) {}
 
     private final class Connection extends SimpleChannelInboundHandler<Query> {
 
         private final Channel channel;
         private long headwayNanos = ticker.getAsLong();
-        /** Those that one read brought and that have to wait until others are answered: no more than it can hold. */
+        /** Queries that wait for pending ones to finish. Bounded by the number that fits in one read. */
         private final Deque<Unbegun> unbegun = new ArrayDeque<>();
 
         private int waiting;
@@ -133,10 +133,10 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
             begin(context);
         }
 
-        /** Begins as many queries as may wait for their answers, and reads on only where none is left over. */
+        /** Dispatches queued queries up to the pending limit, and keeps reading only if there is capacity left. */
         private void begin(ChannelHandlerContext context) {
             if (beginning) {
-                return; // an answer that was there at once
+                return; // re-entered by a synchronous response
             }
             beginning = true;
             while (hasRoom() && !unbegun.isEmpty()) {
@@ -171,7 +171,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("connection of {} ends: {}", channel.remoteAddress(), cause.toString());
+            log.debug("closing DNS connection from {}: {}", channel.remoteAddress(), cause.toString());
             context.close();
         }
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Queries that come as datagrams, each answered by one datagram. */
-// A datagram that can't be sent is one that got lost: whoever asked asks again.
+/** Serves DNS over UDP, with one response datagram per query. */
+// A failed send is equivalent to packet loss: the client retries.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class UdpPort extends ChannelInitializer<DatagramChannel> {
 
@@ -51,7 +51,7 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
         @Override
         protected void decode(ChannelHandlerContext context, DatagramPacket packet, List<Object> out) {
             ByteBuf in = packet.content();
-            // An answer to port 0 can't be sent.
+            // A response cannot be sent to port 0.
             if (Query.isQuery(in) && packet.sender().getPort() != 0) {
                 out.add(new Datagram(reader.read(context, packet), packet.sender()));
             } else {
@@ -87,7 +87,7 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("a datagram that nobody took: {}", cause.toString());
+            log.debug("dropped a DNS datagram: {}", cause.toString());
         }
     }
 }

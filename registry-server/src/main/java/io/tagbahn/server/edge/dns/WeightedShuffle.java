@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
 /**
- * Puts things into an order by lot: each comes first as often as its weight says, those of weight 0 last (Efraimidis and
- * Spirakis, 2006).
+ * Weighted random sampling without replacement (Efraimidis and Spirakis, 2006). An item comes first with a probability
+ * proportional to its weight. Items of weight 0 come last.
  */
 final class WeightedShuffle {
 
@@ -21,7 +21,7 @@ final class WeightedShuffle {
 
     private WeightedShuffle() {}
 
-    /** @param most how many are wanted; the others are never looked at again */
+    /** @param most maximum number of items to return; the rest are discarded */
     static <T> List<T> of(Map<T, Integer> weights, int most, RandomGenerator random) {
         PriorityQueue<Lot<T>> first =
                 new PriorityQueue<>(Comparator.<Lot<T>>comparingDouble(Lot::key).reversed());

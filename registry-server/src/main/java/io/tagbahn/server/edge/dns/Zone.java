@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The names of the domain: which there can be, and what each stands for. */
+/** The naming scheme of the domain: maps names to {@link Target}s and hosts to names. */
 final class Zone {
 
     static final String SERVICE = "service";
@@ -24,7 +24,7 @@ final class Zone {
     private final DomainName domain;
     private final Map<String, MatchQuery> concepts;
 
-    /** @param concepts by label, in lower case */
+    /** @param concepts semantic queries by lower-case label */
     Zone(DomainName domain, Map<String, MatchQuery> concepts) {
         this.domain = domain;
         this.concepts = Map.copyOf(concepts);
@@ -88,7 +88,7 @@ final class Zone {
         if (labels.size() > 1 || !HEX.matcher(digits).matches()) {
             return new Target.Nowhere();
         }
-        // An IPv4 address in the clothes of IPv6 has the name of the IPv4 address that it is, and no other.
+        // An IPv4-mapped IPv6 address is served only under the name of its IPv4 address.
         Host host = Host.ofAddress(HexFormat.of().parseHex(digits));
         return host.address()
                 .filter(address -> address.getAddress().length * 2 == digits.length())
@@ -96,7 +96,7 @@ final class Zone {
                 .orElseGet(Target.Nowhere::new);
     }
 
-    /** The name that callers connect to: that of the host, or one here that spells its address. */
+    /** Returns the name that clients connect to: the host name, or a name in this zone that encodes the IP address. */
     DomainName nameOf(Host host) {
         return host.address().map(this::nameOf).orElseGet(() -> DomainName.parse(host.toString()));
     }
@@ -105,7 +105,7 @@ final class Zone {
         return domain.below(HexFormat.of().formatHex(address.getAddress()), ADDRESS);
     }
 
-    /** The name of the server that answers: that of its host, or one here where it has an address only. */
+    /** Returns the name of this server: its host name, or a name in this zone if it has only an IP address. */
     DomainName nameServer(Host self) {
         return self.address().isPresent() ? domain.below(NAME_SERVER) : DomainName.parse(self.toString());
     }

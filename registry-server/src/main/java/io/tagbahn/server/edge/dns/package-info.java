@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The registry as a domain of DNS: services and concepts as names, over UDP and TCP. */
+/** The DNS interface: serves services and concepts as names in one domain, over UDP and TCP. */
 @NullMarked
 package io.tagbahn.server.edge.dns;
 

@@ -14,21 +14,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Answers of the front door, waited for by a thread of this edge's own. */
+/** Waits for asynchronous service calls on a SPARQL worker thread. */
 final class BlockingCalls {
 
     private BlockingCalls() {}
 
-    /** @throws RegistryException as the stage fails, or {@link Overloaded} where it takes too long */
+    /** @throws RegistryException if the stage fails; {@link Overloaded} if it times out */
     static <T> T within(CompletionStage<T> stage, Duration time) {
         try {
             return stage.toCompletableFuture().get(Math.max(0, time.toNanos()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotReady("the node is stopping: ask another", Optional.empty());
+            throw new NotReady("node is shutting down; retry on another node", Optional.empty());
         } catch (TimeoutException e) {
             throw new Overloaded(
-                    "the registry was not read in time: ask again",
+                    "timed out reading the registry; retry the query",
                     Signal.RETRY_AFTER,
                     Optional.of(Duration.ofSeconds(1)));
         } catch (ExecutionException e) {
@@ -36,7 +36,7 @@ final class BlockingCalls {
             if (cause instanceof RegistryException known) {
                 throw known;
             }
-            throw new RegistryFault("a question of SPARQL failed", cause == null ? e : cause);
+            throw new RegistryFault("SPARQL query failed", cause == null ? e : cause);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The bytes of an answer, no more than are allowed. */
+/** A response buffer with a size limit. */
 final class BoundedBytes extends OutputStream {
 
     private static final int FIRST = 8_192;
@@ -38,9 +38,7 @@ final class BoundedBytes extends OutputStream {
         budget.step();
         if ((long) size + count > bytesMax) {
             throw budget.fail(new InvalidArgument(
-                    "query",
-                    "the answer would be longer than " + bytesMax + " bytes: ask for less, or in parts with LIMIT and"
-                            + " OFFSET"));
+                    "query", "result exceeds " + bytesMax + " bytes; narrow the query or page with LIMIT and OFFSET"));
         }
         if (size + count > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(bytesMax, Math.max(2L * bytes.length, (long) size + count)));

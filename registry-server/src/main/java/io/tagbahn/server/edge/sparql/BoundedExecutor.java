@@ -32,28 +32,28 @@ import org.apache.jena.sparql.expr.aggregate.AggSum;
 import org.apache.jena.sparql.expr.aggregate.Aggregator;
 import org.jspecify.annotations.Nullable;
 
-/** The engine with every row counted, and those twice that are kept in memory. */
+/** A query executor that charges every row to the {@link Budget}, and also counts the rows that are kept in memory. */
 final class BoundedExecutor extends OpExecutor {
 
-    /** Aggregates that keep no more than a value of each group. */
+    /** Aggregates that keep only one value per group. */
     private static final Set<Class<? extends Aggregator>> SMALL = Set.of(
             AggCount.class, AggCountVar.class, AggSum.class, AggMin.class, AggMax.class, AggAvg.class, AggSample.class);
 
     private final Budget budget;
-    /** What the operation that asks for rows does with them. */
+    /** How the parent operation uses the rows of the current one. */
     private Use use = Use.PASSED;
 
-    /** What becomes of rows. */
+    /** How an operation uses its input rows. */
     private enum Use {
-        /** Each is passed on. */
+        /** Rows are streamed. */
         PASSED,
-        /** All are kept. */
+        /** All rows are kept in memory. */
         KEPT,
-        /** One of each group is kept. */
+        /** One row per group is kept in memory. */
         GROUPED
     }
 
-    /** By what the rows are grouped that are asked for. */
+    /** The variables that the parent operation groups by. */
     private List<Var> groupedBy = List.of();
 
     BoundedExecutor(ExecutionContext context, Budget budget) {
@@ -70,7 +70,7 @@ final class BoundedExecutor extends OpExecutor {
         QueryIterator rows = super.exec(operation, input);
         use = byParent;
         groupedBy = groupedByParent;
-        // Rows that differ from all before are exactly those that are kept to tell them apart.
+        // DISTINCT keeps exactly the rows that it emits.
         Use own = operation instanceof OpDistinct ? Use.KEPT : byParent;
         return new Rows(rows, budget, own, groupedByParent);
     }
@@ -91,7 +91,7 @@ final class BoundedExecutor extends OpExecutor {
         return keeps ? Use.KEPT : Use.PASSED;
     }
 
-    /** Whether an aggregate keeps no more than a value of each group. */
+    /** Returns whether an aggregate keeps only one value per group. */
     private static boolean isSmall(ExprAggregator aggregated) {
         Aggregator aggregator = aggregated.getAggregator();
         return SMALL.contains(aggregator.getClass());

@@ -34,10 +34,7 @@ import org.apache.jena.sparql.expr.aggregate.AggGroupConcat;
 import org.apache.jena.sparql.expr.aggregate.AggGroupConcatDistinct;
 import org.apache.jena.sparql.expr.aggregate.Aggregator;
 
-/**
- * Puts bounded functions in the place of those that make long values of short ones, or look at a text for longer than
- * anybody wants to wait.
- */
+/** Replaces SPARQL functions that can produce very large values or run for a very long time with bounded versions. */
 final class BoundedFunctions extends ExprTransformCopy {
 
     private final Budget budget;
@@ -90,7 +87,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         return new ExprAggregator(aggregated.getVar(), aggregator.copy(new ExprList(bounded)));
     }
 
-    /** The same with bounded functions everywhere, also in what is sorted and grouped by. */
+    /** Returns the operation with bounded functions everywhere, including ORDER BY and GROUP BY expressions. */
     Op bound(Op operation) {
         return Transformer.transform(new Sorted(), this, operation);
     }
@@ -99,7 +96,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         return ExprTransformer.transform(this, expression);
     }
 
-    /** The operations whose expressions a transformation leaves as they are. */
+    /** Handles the operations whose expressions Jena's transformer skips. */
     private final class Sorted extends TransformCopy {
 
         @Override
@@ -130,7 +127,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         }
     }
 
-    /** The length of what an aggregate puts between values, or -1 where it keeps none. */
+    /** Returns the separator length of a GROUP_CONCAT, or -1 for any other aggregate. */
     private static int separator(Aggregator aggregator) {
         String separator = null;
         if (aggregator instanceof AggGroupConcat concat) {
@@ -143,7 +140,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         return separator == null ? 1 : separator.length();
     }
 
-    /** Whether a function charges the budget for its values itself. */
+    /** Returns whether a function charges its own results to the budget. */
     static boolean charges(Expr function) {
         return function instanceof Concat
                 || function instanceof Encode
@@ -214,7 +211,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         }
     }
 
-    /** Multiplication, which makes numbers of as many digits as both have. */
+    /** Multiplication. A product has as many digits as both factors together. */
     private final class Multiply extends E_Multiply {
 
         Multiply(Expr one, Expr other) {
@@ -233,7 +230,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         }
     }
 
-    /** A value that is kept with others of its group. */
+    /** Charges a value that GROUP_CONCAT accumulates. */
     private final class Counted extends ExprFunction1 {
         private final int more;
 
@@ -291,7 +288,7 @@ final class BoundedFunctions extends ExprTransformCopy {
             String replacement = literal(values.get(2)).getLiteralLexicalForm();
             String flags = values.size() > 3 ? literal(values.get(3)).getLiteralLexicalForm() : "";
             if (patterns.matcher(pattern, flags, "").find()) {
-                throw new ExprEvalException("REPLACE with a pattern that matches the empty text");
+                throw new ExprEvalException("REPLACE pattern must not match the empty string");
             }
             Matcher matcher = patterns.matcher(pattern, flags, text.getLiteralLexicalForm());
             StringBuilder replaced = new StringBuilder();
@@ -307,7 +304,9 @@ final class BoundedFunctions extends ExprTransformCopy {
             return NodeValue.makeNode(like(text, replaced.toString()));
         }
 
-        /** Piece by piece: a single replacement may name a long group thousands of times. */
+        /**
+         * Checks the length after each piece, because one replacement can reference a long group thousands of times.
+         */
         private void expand(String replacement, Matcher match, StringBuilder replaced) {
             int at = 0;
             while (at < replacement.length()) {
@@ -319,7 +318,8 @@ final class BoundedFunctions extends ExprTransformCopy {
                     }
                     replaced.append(Objects.toString(match.group(group), ""));
                 } else if (next == '$' || (next == '\\' && at == replacement.length())) {
-                    throw new ExprEvalException("REPLACE with a replacement that names no group or escapes nothing");
+                    throw new ExprEvalException(
+                            "REPLACE replacement has an invalid group reference or a trailing backslash");
                 } else {
                     replaced.append(next == '\\' ? replacement.charAt(at++) : next);
                 }
@@ -327,7 +327,7 @@ final class BoundedFunctions extends ExprTransformCopy {
             }
         }
 
-        /** More than the number of any group where there is no digit. */
+        /** Returns the digit at a position, or a value above every group number if there is none. */
         private static int digit(String text, int at) {
             int digit = at < text.length() ? text.charAt(at) - '0' : -1;
             return digit >= 0 && digit <= 9 ? digit : Integer.MAX_VALUE;
@@ -341,7 +341,7 @@ final class BoundedFunctions extends ExprTransformCopy {
 
     private static Node literal(NodeValue value) {
         if (!value.isString() && !value.isLangString()) {
-            throw new ExprEvalException("a text is wanted, not " + value);
+            throw new ExprEvalException("expected a string, got " + value);
         }
         return value.asNode();
     }

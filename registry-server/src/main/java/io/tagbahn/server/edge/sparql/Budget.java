@@ -12,17 +12,17 @@ import org.apache.jena.query.QueryCancelledException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of what one query may cost. It belongs to the thread of the query.
+ * Tracks the time and memory that one query may still use. Confined to the query's thread.
  *
- * <p>Once something is used up every further step fails: the engine takes some failures for values that are errors, and
- * would go on.
+ * <p>Once a limit is exceeded, every later step fails too, because Jena treats some exceptions as expression errors and
+ * would otherwise continue.
  */
 final class Budget {
 
-    /** Longest text, and most digits of a number, that an expression may come to. */
+    /** Maximum length of a computed string, and maximum digits of a computed number. */
     static final int VALUE_CHARS_MAX = 65_536;
 
-    /** Characters of all values together that the expressions of a query may come to. */
+    /** Maximum total characters of all values that a query computes. */
     private static final long CHARS_MAX = 32_000_000;
 
     private static final int STEPS_PER_LOOK = 64;
@@ -37,7 +37,7 @@ final class Budget {
     private long chars;
     private @Nullable RegistryException failure;
 
-    /** @param time that the query may take from now on */
+    /** @param time the time limit, starting now */
     Budget(SparqlTerms terms, LongSupplier ticker, Duration time) {
         this.terms = terms;
         this.ticker = ticker;
@@ -45,7 +45,7 @@ final class Budget {
         this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
-    /** What ended the query, if anything did. */
+    /** Returns the failure that aborted the query, if any. */
     Optional<RegistryException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -54,7 +54,7 @@ final class Budget {
         return endNanos - ticker.getAsLong();
     }
 
-    /** To be called for every triple, row and character that is looked at. */
+    /** Call for every triple, row and character examined. */
     void step() {
         if (isTimeToLook()) {
             look();
@@ -69,52 +69,54 @@ final class Budget {
         return steps == 0;
     }
 
-    /** To be called before what may take as long as thousands of steps. */
+    /** Checks the deadline now. Call before an operation that may cost thousands of steps. */
     void look() {
         if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
-                    "the query took longer than " + time.toMillis()
-                            + " ms: ask for less at a time, or begin with what narrows it most",
+                    "query took longer than " + time.toMillis()
+                            + " ms; narrow it, or put its most selective pattern first",
                     Signal.STOP,
                     Optional.empty()));
         }
     }
 
-    /** To be called for every row that is kept in memory. */
+    /** Call for every row kept in memory. */
     void hold() {
         step();
         if (++held > terms.rowsHeld()) {
-            throw fail(new InvalidArgument(
-                    "query",
-                    "would sort, group, join or tell apart more than " + terms.rowsHeld()
-                            + " rows in memory: narrow what comes before that"));
+            throw fail(
+                    new InvalidArgument(
+                            "query",
+                            "needs more than " + terms.rowsHeld()
+                                    + " rows in memory to sort, group, join or deduplicate; narrow the input of these operations"));
         }
     }
 
-    /** To be called for every value that an expression comes to, before it is made where it may be long. */
+    /** Call for every computed value. If the value may be large, call before allocating it. */
     void value(long length) {
         fits(length);
         keep(length);
     }
 
-    /** To be called for a value that grows. */
+    /** Checks the length of a value that is still being built. */
     void fits(long length) {
         step();
         if (length > VALUE_CHARS_MAX) {
-            throw fail(new InvalidArgument("query", "makes a value of more than " + VALUE_CHARS_MAX + " characters"));
+            throw fail(new InvalidArgument("query", "computes a value longer than " + VALUE_CHARS_MAX + " characters"));
         }
     }
 
-    /** To be called for a value that may stay in memory until the query ends. */
+    /** Call for a value that may stay in memory until the query ends. */
     void keep(long length) {
         chars += length;
         room(0);
     }
 
-    /** To be called with the length of the values that are in memory for a moment, beside those that stay. */
+    /** Checks that temporary values of this total length fit in addition to the retained ones. */
     void room(long length) {
         if (chars + length > CHARS_MAX) {
-            throw fail(new InvalidArgument("query", "makes values of more than " + CHARS_MAX + " characters in all"));
+            throw fail(
+                    new InvalidArgument("query", "computes values of more than " + CHARS_MAX + " characters in total"));
         }
     }
 

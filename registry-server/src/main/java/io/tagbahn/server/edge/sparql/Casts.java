@@ -5,7 +5,7 @@ import org.apache.jena.sparql.function.FunctionFactory;
 import org.apache.jena.sparql.function.FunctionRegistry;
 import org.jspecify.annotations.Nullable;
 
-/** The functions that a query may name by an IRI: casts, and none that would have to be loaded. */
+/** The functions that a query may call by IRI: only the XSD casts, so that no class is loaded dynamically. */
 final class Casts extends FunctionRegistry {
 
     @Override

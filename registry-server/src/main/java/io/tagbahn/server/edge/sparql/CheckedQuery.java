@@ -28,10 +28,12 @@ import org.apache.jena.sparql.expr.aggregate.AggCustom;
 import org.apache.jena.vocabulary.XSD;
 import org.jspecify.annotations.Nullable;
 
-/** A query that reaches nothing but what it is given: no other services, no functions but those of SPARQL itself. */
+/**
+ * Parses a query and rejects features that could reach outside its dataset, such as SERVICE and extension functions.
+ */
 final class CheckedQuery {
 
-    /** The casts of SPARQL 1.1, section 17.5, and of the types that are derived from them. */
+    /** The casts of SPARQL 1.1, section 17.5, and casts to types derived from those. */
     static final Set<String> CASTS = Set.of(
             XSD.xboolean.getURI(),
             XSD.xdouble.getURI(),
@@ -48,7 +50,9 @@ final class CheckedQuery {
 
     private CheckedQuery() {}
 
-    /** @throws InvalidArgument with field {@code query}; the reason begins with line and column where they are known */
+    /**
+     * @throws InvalidArgument with field {@code query}; the reason starts with the line and column if they are known
+     */
     static Query parse(String text) {
         Query query;
         try {
@@ -59,7 +63,7 @@ final class CheckedQuery {
             throw tooDeep();
         }
         if (query.isJsonType()) {
-            throw new InvalidArgument("query", "SELECT, ASK, CONSTRUCT and DESCRIBE are answered");
+            throw new InvalidArgument("query", "must be a SELECT, ASK, CONSTRUCT or DESCRIBE query");
         }
         if (query.getQueryPattern() != null) {
             check(Algebra.compile(query));
@@ -72,7 +76,9 @@ final class CheckedQuery {
     }
 
     private static String oneLine(@Nullable String message) {
-        return message == null ? "is no query of SPARQL 1.1" : message.strip().replaceAll("\\s+", " ");
+        return message == null
+                ? "is not a valid SPARQL 1.1 query"
+                : message.strip().replaceAll("\\s+", " ");
     }
 
     private static void check(Op algebra) {
@@ -89,7 +95,7 @@ final class CheckedQuery {
 
     private static final class Operations extends OpVisitorBase {
 
-        // The walk leaves out what is sorted and grouped by.
+        // Jena's walker skips ORDER BY and GROUP BY expressions.
         @Override
         public void visit(OpOrder order) {
             order.getConditions().forEach(condition -> check(condition.getExpression()));
@@ -103,22 +109,22 @@ final class CheckedQuery {
 
         @Override
         public void visit(OpService service) {
-            throw refused("SERVICE is not offered: nothing outside the registry is asked");
+            throw refused("SERVICE is not supported; queries can read only the registry");
         }
 
         @Override
         public void visit(OpPropFunc function) {
-            throw refused("property functions are not offered");
+            throw refused("property functions are not supported");
         }
 
         @Override
         public void visit(OpProcedure procedure) {
-            throw refused("procedures are not offered");
+            throw refused("procedures are not supported");
         }
 
         @Override
         public void visit(OpExt extension) {
-            throw refused("extensions are not offered");
+            throw refused("extensions are not supported");
         }
     }
 
@@ -127,23 +133,23 @@ final class CheckedQuery {
         @Override
         public void visit(ExprFunctionN function) {
             if (function instanceof E_Call) {
-                throw refused("CALL is not offered");
+                throw refused("CALL is not supported");
             }
             if (function instanceof E_Function named && !CASTS.contains(named.getFunctionIRI())) {
-                throw refused("the function <" + named.getFunctionIRI()
-                        + "> is not offered: those of SPARQL 1.1 itself and its casts are");
+                throw refused("function <" + named.getFunctionIRI()
+                        + "> is not supported; use the built-in functions and casts of SPARQL 1.1");
             }
         }
 
         @Override
         public void visit(ExprTripleTerm term) {
-            throw refused("triple terms are not offered");
+            throw refused("triple terms are not supported");
         }
 
         @Override
         public void visit(ExprAggregator aggregated) {
             if (aggregated.getAggregator() instanceof AggCustom custom) {
-                throw refused("the aggregate <" + custom.getIRI() + "> is not offered");
+                throw refused("aggregate <" + custom.getIRI() + "> is not supported");
             }
             if (aggregated.getAggregator().getExprList() != null) {
                 for (Expr argument : aggregated.getAggregator().getExprList()) {

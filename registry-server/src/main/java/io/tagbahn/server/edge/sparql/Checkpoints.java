@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import org.apache.jena.sparql.expr.ExprEvalException;
 
 /**
- * The places in a regular expression at which its matcher can be stopped though it reads no character.
+ * Inserts checkpoints into a regular expression, so that its matcher can be aborted even while it reads no characters.
  *
- * <p>A checkpoint is an empty look-ahead. It always matches, and a matcher with transparent bounds asks the
- * {@link MeteredText} text for its length there. One stands wherever a matcher goes on after a choice: at the start of a
- * group or an alternative, and after a repetition. Syntax that could hide such a place is refused.
+ * <p>A checkpoint is an empty lookahead. It always matches, and it makes a matcher with transparent bounds call
+ * {@link MeteredText#length}. One is inserted wherever the matcher continues after a choice: at the start of a group or
+ * alternative, and after a quantifier. Syntax that could hide such a position is rejected.
  */
 final class Checkpoints {
 
@@ -29,18 +29,18 @@ final class Checkpoints {
 
     private Checkpoints() {}
 
-    /** What the flag {@code x} makes of an expression (XPath Functions and Operators, 7.6.1.1). */
+    /** Removes whitespace as the {@code x} flag requires (XPath Functions and Operators, 7.6.1.1). */
     static String withoutSpace(String pattern) {
         return SPACE.matcher(pattern).replaceAll("$1");
     }
 
-    /** An expression with checkpoints that matches the same as a valid one, with the same groups. */
+    /** Adds checkpoints to a valid pattern. The result matches the same input and has the same groups. */
     static String into(String pattern) {
         StringBuilder checked = new StringBuilder();
         Matcher token = TOKEN.matcher(pattern);
         for (int at = 0; at < pattern.length(); at = token.end()) {
             if (!token.region(at, pattern.length()).lookingAt()) {
-                throw new ExprEvalException("a regular expression with syntax that is not offered, at " + at);
+                throw new ExprEvalException("unsupported regular expression syntax at index " + at);
             }
             checked.append(token.group());
             if (token.group(1) != null) {

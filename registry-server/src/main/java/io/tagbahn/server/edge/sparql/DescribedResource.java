@@ -22,24 +22,24 @@ import org.apache.jena.datatypes.xsd.XSDDatatype;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 
-/** A thing of which something is told; its triples are made when they are asked for. */
+/** A resource in the registry graph. Its triples are generated on demand. */
 sealed interface DescribedResource {
 
-    /** The subject of its triples. */
+    /** Returns the subject of the resource's triples. */
     Node node();
 
-    /** Tells all that there is to tell. */
+    /** Sends all triples of the resource to the sink. */
     void tell(Sink sink);
 
-    /** Whether it may have a property at all. */
+    /** Returns whether the resource can have triples with this predicate. */
     boolean has(Node predicate);
 
-    /** Takes in what is told, a predicate and an object of it at a time. */
+    /** Receives triples one at a time. */
     interface Sink {
         void take(Node subject, Node predicate, Node object);
     }
 
-    /** An instance with its ports and metadata, which are things of their own below it. */
+    /** An instance. Its named ports and metadata entries are sub-resources, identified by IRI fragments. */
     record OfInstance(Node node, RegistrationView registered, Instant readAt) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
@@ -137,7 +137,7 @@ sealed interface DescribedResource {
         }
     }
 
-    /** What instances of one name have in common. */
+    /** A service: the instances that share a name. */
     record OfService(Node node, String name) implements DescribedResource {
 
         @Override
@@ -152,7 +152,7 @@ sealed interface DescribedResource {
         }
     }
 
-    /** A tag, taken apart. */
+    /** A tag and its components. */
     record OfTag(Node node, String spelling) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
@@ -208,11 +208,11 @@ sealed interface DescribedResource {
                                 TypeMapper.getInstance()
                                         .getSafeTypeByName(literal.datatype().value()));
             }
-            throw new IllegalArgumentException("no such term: " + term);
+            throw new IllegalArgumentException("unknown term type: " + term);
         }
     }
 
-    /** A node of the cluster. */
+    /** A cluster member. */
     record OfMember(Node node, Member member) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
@@ -253,7 +253,7 @@ sealed interface DescribedResource {
         }
     }
 
-    /** A document that the registry holds. */
+    /** A stored ontology document. */
     record OfOntology(Node node, OntologyInfo info) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
@@ -276,7 +276,7 @@ sealed interface DescribedResource {
         }
     }
 
-    /** The registry as it was read. */
+    /** The registry snapshot itself. */
     record OfRegistry(Instant readAt, boolean degraded, String ontologyVersion) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(

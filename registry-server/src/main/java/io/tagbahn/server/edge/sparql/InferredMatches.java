@@ -17,14 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.jena.graph.Node;
 
-/** What tags mean, as the registry infers it: asked of the front door where a query uses it, once for each pattern. */
+/**
+ * Resolves the inference predicates of one query through the semantic service, with one lookup per distinct pattern.
+ */
 final class InferredMatches {
 
-    /** The properties that are answered by inference. */
+    /** The predicates that are evaluated by inference. */
     static final Set<Node> PREDICATES =
             Set.of(RegistryVocabulary.SATISFIES, RegistryVocabulary.COVERS, RegistryVocabulary.RELATES_TO);
 
-    /** Patterns of one query. */
+    /** Maximum distinct patterns per query. */
     private static final int PATTERNS_MAX = 100;
 
     private final SemanticService meaning;
@@ -37,20 +39,20 @@ final class InferredMatches {
         this.context = context;
     }
 
-    /** The tags that answer a pattern. */
+    /** Returns the tags that match a pattern. */
     List<Node> tags(Node predicate, Node pattern, Budget budget) {
         if (pattern == null || !pattern.isLiteral()) {
             throw budget.fail(new InvalidArgument(
                     "query",
                     "the object of <" + predicate.getURI()
-                            + "> has to be given, as a text: a concept, or a statement in N-Triples terms"));
+                            + "> must be bound to a string: a concept, or a statement in N-Triples syntax"));
         }
         Map<Node, List<Node>> ofMode = known.computeIfAbsent(predicate, mode -> new HashMap<>());
         List<Node> tags = ofMode.get(pattern);
         if (tags == null) {
             if (++patterns > PATTERNS_MAX) {
-                throw budget.fail(new InvalidArgument(
-                        "query", "asks for the meaning of more than " + PATTERNS_MAX + " different patterns"));
+                throw budget.fail(
+                        new InvalidArgument("query", "uses more than " + PATTERNS_MAX + " distinct semantic patterns"));
             }
             tags = ask(mode(predicate), pattern.getLiteralLexicalForm(), budget);
             ofMode.put(pattern, tags);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
-/** A text at which every look counts, so that a regular expression that goes astray comes to an end. */
+/** A string that charges every access to the budget, so that catastrophic regex backtracking is aborted. */
 final class MeteredText implements CharSequence {
 
     private final String text;

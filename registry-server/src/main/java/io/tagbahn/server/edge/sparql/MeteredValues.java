@@ -31,23 +31,23 @@ import org.apache.jena.sparql.expr.aggregate.Aggregator;
 import org.apache.jena.sparql.function.FunctionEnv;
 
 /**
- * The meter on the values of all functions of a query. What is bound, grouped by or aggregated counts until the query
- * ends; any other value counts until the function that takes it has its result, so that a filter may look at any number
- * of rows.
+ * Charges the results of all functions in a query to the budget. A value that is bound, grouped by or aggregated counts
+ * until the query ends. Any other value counts only until the enclosing function returns, so a filter can examine any
+ * number of rows.
  */
 final class MeteredValues extends ExprTransformCopy {
 
     private final Budget budget;
-    /** Of the functions that are being evaluated inside each other. */
+    /** Nesting depth of the functions that are being evaluated. */
     private int depth;
-    /** Of the arguments that those functions have got so far. */
+    /** Total length of the arguments evaluated so far for those functions. */
     private long argumentChars;
 
     MeteredValues(Budget budget) {
         this.budget = budget;
     }
 
-    /** To be applied after the optimizer, which would not recognize a metered function. */
+    /** Apply after the optimizer, which would not recognize a metered function. */
     Op metered(Op operation) {
         return Transformer.transform(new Keeping(), this, operation);
     }
@@ -59,7 +59,7 @@ final class MeteredValues extends ExprTransformCopy {
 
     @Override
     public Expr transform(ExprFunction1 function, Expr argument) {
-        // The engine remembers the labels that it has made blank nodes for.
+        // Jena retains the labels passed to BNODE.
         boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
         return new Made(super.transform(function, remembers ? kept(argument) : argument), false);
     }
@@ -79,7 +79,7 @@ final class MeteredValues extends ExprTransformCopy {
         return new Made(super.transform(function, arguments), false);
     }
 
-    /** Variables and constants stay free: their values are there already. */
+    /** Variables and constants are not charged, because their values are already in memory. */
     private Expr kept(Expr expression) {
         return expression instanceof Made made && !BoundedFunctions.charges(made.getArg())
                 ? new Made(made.getArg(), true)
@@ -96,7 +96,7 @@ final class MeteredValues extends ExprTransformCopy {
         if (aggregator.getExprList() == null) {
             return aggregator;
         }
-        // A sum is a new value even where a variable is summed.
+        // A sum is a new value even if its argument is a plain variable.
         boolean sums =
                 aggregator.getName().equals("SUM") || aggregator.getName().equals("AVG");
         ExprList arguments = new ExprList();
@@ -126,7 +126,7 @@ final class MeteredValues extends ExprTransformCopy {
         return type + node.getLiteralLexicalForm().length();
     }
 
-    /** The operations that keep values. */
+    /** Handles the operations that retain values. */
     private final class Keeping extends TransformCopy {
 
         @Override
@@ -143,7 +143,7 @@ final class MeteredValues extends ExprTransformCopy {
             return new OpGroup(rows, kept(group.getGroupVars()), aggregated);
         }
 
-        // The walk leaves out what the first few rows are chosen by.
+        // Jena's walker skips the sort conditions of a top-N operation.
         @Override
         public Op transform(OpTopN top, Op rows) {
             List<SortCondition> conditions = new ArrayList<>();
@@ -155,7 +155,7 @@ final class MeteredValues extends ExprTransformCopy {
         }
     }
 
-    /** The value of a function. */
+    /** Meters the result of a function. */
     private final class Made extends ExprFunction1 {
         private final boolean stays;
 
@@ -169,7 +169,7 @@ final class MeteredValues extends ExprTransformCopy {
             if (getArg() instanceof E_StrContains
                     || getArg() instanceof E_StrBefore
                     || getArg() instanceof E_StrAfter) {
-                budget.look(); // at worst a search takes the product of both lengths
+                budget.look(); // a substring search is O(n * m) in the worst case
             }
             long before = argumentChars;
             NodeValue value;
@@ -188,7 +188,7 @@ final class MeteredValues extends ExprTransformCopy {
             budget.step();
             long length = length(value);
             if (value.isNumber()) {
-                budget.fits(length); // quotients grow as products do
+                budget.fits(length); // quotients can grow like products
             }
             if (stays) {
                 budget.keep(length);

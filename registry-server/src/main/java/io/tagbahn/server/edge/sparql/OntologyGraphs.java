@@ -21,13 +21,13 @@ import org.apache.jena.graph.impl.GraphBase;
 import org.apache.jena.sparql.graph.GraphFactory;
 import org.apache.jena.util.iterator.ExtendedIterator;
 
-/** What the documents say, each parsed when a query first looks into it, and those kept that were used last. */
+/** An LRU cache of ontology documents as RDF graphs. A document is parsed when a query first reads it. */
 final class OntologyGraphs {
 
     private final OntologyService ontologies;
     private final OntologyParser parser = new OntologyParser();
     private final SparqlTerms terms;
-    /** In the order of their last use. */
+    /** In access order, least recently used first. */
     private final Map<Iri, Parsed> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Parsed(String contentHash, Graph graph) {}
@@ -37,7 +37,7 @@ final class OntologyGraphs {
         this.terms = terms;
     }
 
-    /** The graph of a document for one query; nothing is read before it is asked. */
+    /** Returns a lazily loaded graph of a document for one query. */
     Graph graph(OntologyInfo info, CallContext context, Budget budget) {
         return new OfDocument(info, context, budget);
     }
@@ -77,8 +77,8 @@ final class OntologyGraphs {
         if (info.triples() > terms.ontologyTriples()) {
             throw new InvalidArgument(
                     "query",
-                    "looks into " + info.iri() + ", which has " + info.triples() + " triples; at most "
-                            + terms.ontologyTriples() + " are kept for SPARQL (sparql.ontology-triples)");
+                    "reads " + info.iri() + ", which has " + info.triples() + " triples; the limit for SPARQL is "
+                            + terms.ontologyTriples() + " (sparql.ontology-triples)");
         }
         Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
         OntologyDocument document;
@@ -86,7 +86,7 @@ final class OntologyGraphs {
             document = BlockingCalls.within(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
                     .document();
         } catch (NotFound e) {
-            return GraphFactory.createDefaultGraph(); // removed since the list was read
+            return GraphFactory.createDefaultGraph(); // removed after the snapshot was taken
         }
         Graph graph = parser.parse(info.iri(), RdfFormat.ofMediaType(document.mediaType()), document.document())
                 .graph();

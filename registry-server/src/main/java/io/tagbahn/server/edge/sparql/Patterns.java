@@ -8,11 +8,14 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.jena.sparql.expr.ExprEvalException;
 
-/** The regular expressions of one query, compiled once each, and never so large that they run without a look at the text. */
+/**
+ * Compiles and caches the regular expressions of one query. Rejects patterns that could run for long without reading
+ * the input.
+ */
 final class Patterns {
 
     private static final int PATTERN_CHARS_MAX = 1_000;
-    /** Of all counted repetitions inside each other: some of them turn without looking at any character. */
+    /** Limit on the product of all counted quantifiers, because nested ones can loop without reading a character. */
     private static final long REPETITIONS_MAX = 10_000;
 
     private static final int PATTERNS_MAX = 1_000;
@@ -26,7 +29,7 @@ final class Patterns {
         this.budget = budget;
     }
 
-    /** A matcher that comes to an end with the query. */
+    /** Returns a matcher that aborts when the query's budget is exhausted. */
     Matcher matcher(String pattern, String flags, String text) {
         String key = flags + "/" + pattern;
         Pattern known = compiled.get(key);
@@ -36,12 +39,12 @@ final class Patterns {
                 compiled.put(key, known);
             }
         }
-        return known.matcher(new MeteredText(text, budget)).useTransparentBounds(true); // for the checkpoints
+        return known.matcher(new MeteredText(text, budget)).useTransparentBounds(true); // required by Checkpoints
     }
 
     private static Pattern compile(String pattern, String flags) {
         if (pattern.length() > PATTERN_CHARS_MAX) {
-            throw new ExprEvalException("a regular expression of more than " + PATTERN_CHARS_MAX + " characters");
+            throw new ExprEvalException("regular expression exceeds " + PATTERN_CHARS_MAX + " characters");
         }
         int mask = mask(flags);
         if ((mask & Pattern.LITERAL) != 0) {
@@ -50,11 +53,11 @@ final class Patterns {
         String bare = flags.contains("x") ? Checkpoints.withoutSpace(pattern) : pattern;
         checkRepetitions(bare);
         try {
-            // As it is first: a checkpoint would give a stray * something to repeat.
+            // Validate the original first: a checkpoint would give a dangling * something to repeat.
             Pattern valid = Pattern.compile(bare, mask);
             return Pattern.compile(Checkpoints.into(valid.pattern()), mask);
         } catch (PatternSyntaxException e) {
-            throw new ExprEvalException("no regular expression: " + e.getDescription(), e);
+            throw new ExprEvalException("invalid regular expression: " + e.getDescription(), e);
         }
     }
 
@@ -67,7 +70,7 @@ final class Patterns {
                 case 's' -> Pattern.DOTALL;
                 case 'x' -> 0; // applied before compiling
                 case 'q' -> Pattern.LITERAL;
-                default -> throw new ExprEvalException("no flag of regular expressions: " + flags.charAt(i));
+                default -> throw new ExprEvalException("unknown regular expression flag: " + flags.charAt(i));
             };
         }
         return mask;
@@ -82,7 +85,7 @@ final class Patterns {
             product = count > REPETITIONS_MAX ? count : product * Math.max(1, count);
             if (product > REPETITIONS_MAX) {
                 throw new ExprEvalException(
-                        "a regular expression with repetitions that come to more than " + REPETITIONS_MAX);
+                        "product of the repetition counts in a regular expression exceeds " + REPETITIONS_MAX);
             }
         }
     }

@@ -38,7 +38,7 @@ import org.apache.jena.sparql.pfunction.PropertyFunctionRegistry;
 import org.apache.jena.sparql.resultset.ResultsWriter;
 import org.apache.jena.sparql.util.Context;
 
-/** One query and what it is asked of, on the thread that answers it. */
+/** One execution of a query against its dataset. Confined to the worker thread. */
 final class QueryRun {
 
     private final SparqlRequest request;
@@ -50,8 +50,8 @@ final class QueryRun {
     private final Budget budget;
 
     /**
-     * @param copy what the default graph tells
-     * @param meant what the registry infers
+     * @param copy the source of the default graph
+     * @param meant resolves the inference predicates
      */
     QueryRun(
             SparqlRequest request,
@@ -76,7 +76,7 @@ final class QueryRun {
         this.dataset = chosen(all);
     }
 
-    /** The graphs that the request names, or else the query; all where neither does. */
+    /** Selects the graphs named by the request, otherwise those named by the query, otherwise all graphs. */
     private DatasetGraph chosen(DatasetGraph all) {
         boolean byRequest =
                 !request.defaultGraphs().isEmpty() || !request.namedGraphs().isEmpty();
@@ -99,7 +99,7 @@ final class QueryRun {
             if (!names.contains(graph)) {
                 throw new InvalidArgument(
                         "query",
-                        "asks for the graph <" + graph + ">, which is no ontology of the registry; nothing is fetched");
+                        "graph <" + graph + "> is not an ontology in the registry; remote graphs are not fetched");
             }
             known.add(RegistryVocabulary.iri(graph));
         }
@@ -129,7 +129,7 @@ final class QueryRun {
         return builder.build();
     }
 
-    /** Closed to everything that could reach out of the query, and counted. */
+    /** Creates an execution context that disables all external access and enforces the budget. */
     private Context context() {
         Context context = ARQ.getContext().copy();
         context.set(ARQ.httpServiceAllowed, false);
@@ -162,7 +162,7 @@ final class QueryRun {
         return graph;
     }
 
-    /** What the default graph says of the things that the query names or finds. */
+    /** Evaluates DESCRIBE: the default graph's triples about each resource that the query names or finds. */
     private Graph described() {
         Set<Node> things = new LinkedHashSet<>(query.getResultURIs());
         if (query.getQueryPattern() != null) {
@@ -201,12 +201,11 @@ final class QueryRun {
         if (count > terms.rows()) {
             throw budget.fail(new InvalidArgument(
                     "query",
-                    "the answer would have more than " + terms.rows()
-                            + " rows: ask for less, or in parts with LIMIT and OFFSET"));
+                    "result exceeds " + terms.rows() + " rows; narrow the query or page with LIMIT and OFFSET"));
         }
     }
 
-    /** As many as an answer may have. */
+    /** An iterator that enforces the row limit. */
     private final class Limited<T> implements Iterator<T> {
         private final Iterator<T> all;
         private int count;

@@ -13,7 +13,7 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.util.iterator.NiceIterator;
 import org.apache.jena.util.iterator.WrappedIterator;
 
-/** A copy of the registry as triples, for one query. */
+/** Presents a registry snapshot as an RDF graph for one query. */
 final class RegistryGraph extends GraphBase {
 
     private final RegistrySnapshot copy;
@@ -115,7 +115,7 @@ final class RegistryGraph extends GraphBase {
         return triples;
     }
 
-    /** All that is told with one predicate, from its index. */
+    /** Iterates over all triples with one predicate, using its index. */
     private final class Indexed extends NiceIterator<Triple> {
         private final Node predicate;
         private final Iterator<Map.Entry<Node, List<Node>>> entries;
@@ -147,7 +147,7 @@ final class RegistryGraph extends GraphBase {
         }
     }
 
-    /** What all things tell, one after the other. */
+    /** Scans the triples of all resources. */
     private final class Told extends NiceIterator<Triple> {
         private final Triple pattern;
         private final Iterator<DescribedResource> things;

@@ -23,15 +23,14 @@ import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
- * Reads the registry through the front door, and keeps what was read for as long as it is young enough: the last copy
- * only, and only while there is memory for it. After an operator's word that came by this node it reads again, so that who
- * is taken out is gone from here as well.
+ * Takes registry snapshots through the service layer and caches the latest one in a soft reference until it is too old.
+ * A status override made through this node invalidates the cache, so the override is visible in the next query.
  *
- * <p>Of a registry that takes long to read, copies are used longer: reading takes a part of the time at most.
+ * <p>If a snapshot is slow to take, it is cached for longer, which limits the share of time spent reading.
  */
 final class RegistryReader {
 
-    /** Small, so that other calls get their turn between pages. */
+    /** Small, so that other requests can run between pages. */
     private static final int PAGE = 200;
 
     private static final int READING_SHARE = 5;
@@ -53,7 +52,7 @@ final class RegistryReader {
         this.clock = clock;
     }
 
-    /** A copy that is young enough; one thread reads it, and others that want one wait. */
+    /** Returns a sufficiently fresh snapshot. One thread refreshes it while the others wait. */
     synchronized RegistrySnapshot copy(CallContext context, Budget budget) {
         RegistrySnapshot known = last.get();
         long now = ticker.getAsLong();
@@ -100,8 +99,8 @@ final class RegistryReader {
             if (bytes > terms.copyBytes()) {
                 throw new InvalidArgument(
                         "query",
-                        "the registry holds more than SPARQL may copy, which is " + terms.copyBytes()
-                                + " bytes on this node (sparql.copy-bytes)");
+                        "registry snapshot exceeds this node's SPARQL limit of " + terms.copyBytes()
+                                + " bytes (sparql.copy-bytes)");
             }
             degraded |= page.degraded();
             cursor = page.nextCursor();

@@ -20,13 +20,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.jena.graph.Node;
 
-/**
- * The registry as it was read at one time. What it is asked by is indexed when that is first needed; otherwise it never
- * changes.
- */
+/** A snapshot of the registry. Immutable, except that its indexes are built on first use. */
 final class RegistrySnapshot {
 
-    /** By which things are looked up often, and whose values repeat or tell things apart. */
+    /** Predicates that queries often use to look up resources by value. */
     private static final Set<Node> INDEXED = Set.of(
             RegistryVocabulary.A,
             RegistryVocabulary.ID,
@@ -57,10 +54,10 @@ final class RegistrySnapshot {
     private boolean isInferred;
 
     /**
-     * What was read.
+     * The contents of a snapshot.
      *
-     * @param readAt when that began
-     * @param degraded whether something may be missing
+     * @param readAt when reading started
+     * @param degraded whether data may be missing
      */
     record Read(
             List<RegistrationView> registrations,
@@ -71,8 +68,8 @@ final class RegistrySnapshot {
             boolean degraded) {}
 
     /**
-     * @param readNanos when reading began
-     * @param tookNanos how long it took
+     * @param readNanos when reading started
+     * @param tookNanos how long reading took
      */
     RegistrySnapshot(Read read, long readNanos, long tookNanos) {
         this.read = read;
@@ -132,12 +129,14 @@ final class RegistrySnapshot {
         byNode.put(thing.node(), thing);
     }
 
-    /** All things that there are. */
+    /** Returns all resources. */
     Iterable<DescribedResource> all(Budget budget) {
         return things(budget).values();
     }
 
-    /** The thing that tells of a subject: itself, or the instance that it is a part of. */
+    /**
+     * Returns the resource that generates a subject's triples: the subject itself, or the instance that it is part of.
+     */
     Optional<DescribedResource> telling(Node subject, Budget budget) {
         if (!subject.isURI()) {
             return Optional.empty();
@@ -157,12 +156,12 @@ final class RegistrySnapshot {
         return INDEXED.contains(predicate);
     }
 
-    /** The subjects that have this object under an indexed predicate. */
+    /** Returns the subjects that have this object for an indexed predicate. */
     List<Node> subjects(Node predicate, Node object, Budget budget) {
         return index(predicate, budget).getOrDefault(object, List.of());
     }
 
-    /** The subjects by the object that they have under an indexed predicate. */
+    /** Returns the index of a predicate, which maps objects to subjects. */
     synchronized Map<Node, List<Node>> index(Node predicate, Budget budget) {
         Map<Node, List<Node>> known = indexes.get(predicate);
         if (known != null) {
@@ -184,7 +183,7 @@ final class RegistrySnapshot {
         return index;
     }
 
-    /** The terms for which a term answers by the ontologies. */
+    /** Returns the query terms that a term satisfies according to the ontologies. */
     List<Node> answeredBy(Node term) {
         if (!term.isURI()) {
             return List.of(term);
@@ -193,7 +192,7 @@ final class RegistrySnapshot {
         try {
             iri = new Iri(term.getURI());
         } catch (InvalidArgument e) {
-            return List.of(term); // no tag holds such a thing
+            return List.of(term); // no tag can contain an invalid IRI
         }
         List<Node> answered = new ArrayList<>();
         for (String above : read.closure().termsAnsweredInPlace(iri)) {
@@ -202,7 +201,7 @@ final class RegistrySnapshot {
         return answered;
     }
 
-    /** The terms of all tags that answer for a term. */
+    /** Returns the terms, among those used in tags, that satisfy a query term. */
     synchronized List<Node> tagTermsAnswering(Node term, Budget budget) {
         if (!isInferred) {
             tagTermsAnswering.clear();
@@ -219,7 +218,7 @@ final class RegistrySnapshot {
         return tagTermsAnswering.getOrDefault(term, List.of());
     }
 
-    /** The terms that tags are made of. */
+    /** Returns all terms that are used in tags. */
     Set<Node> tagTerms(Budget budget) {
         Set<Node> terms = new HashSet<>();
         for (Node predicate : List.of(

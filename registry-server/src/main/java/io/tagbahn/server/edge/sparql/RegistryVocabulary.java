@@ -9,7 +9,7 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.vocabulary.RDF;
 
-/** The published vocabulary, and the IRIs of what there is. */
+/** The published RDF vocabulary, and the IRIs of the registry's resources. */
 final class RegistryVocabulary {
 
     static final String NAMESPACE = "https://tagbahn.io/ns#";
@@ -138,7 +138,9 @@ final class RegistryVocabulary {
         return iri("urn:tagbahn:member:" + encoded(id));
     }
 
-    /** A text as it stands in a URN: its UTF-8 bytes, all but letters, digits and {@code -._~} escaped (RFC 3986). */
+    /**
+     * Percent-encodes text for a URN: all UTF-8 bytes except letters, digits and {@code -._~} are escaped (RFC 3986).
+     */
     static String encoded(String text) {
         StringBuilder encoded = new StringBuilder(text.length() + 16);
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -8,7 +8,7 @@ import org.apache.jena.riot.Lang;
 import org.apache.jena.riot.RDFFormat;
 import org.apache.jena.riot.resultset.ResultSetLang;
 
-/** A form in which an answer may go out: one of tables and truth values, or one of graphs. */
+/** A response format, either for result sets (SELECT, ASK) or for graphs (CONSTRUCT, DESCRIBE). */
 enum ResultFormat {
     JSON("application/sparql-results+json", false, List.of("application/json")),
     XML("application/sparql-results+xml", false, List.of("application/xml", "text/xml")),
@@ -21,7 +21,7 @@ enum ResultFormat {
     private final String contentType;
     private final boolean ofGraphs;
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    @SuppressWarnings("ImmutableEnumChecker") // always created by List.of
     private final List<String> otherNames;
 
     ResultFormat(String contentType, boolean ofGraphs, List<String> otherNames) {
@@ -40,7 +40,7 @@ enum ResultFormat {
             case XML -> ResultSetLang.RS_XML;
             case CSV -> ResultSetLang.RS_CSV;
             case TSV -> ResultSetLang.RS_TSV;
-            case TURTLE, N_TRIPLES, RDF_XML -> throw new IllegalStateException(this + " is a form of graphs");
+            case TURTLE, N_TRIPLES, RDF_XML -> throw new IllegalStateException(this + " is a graph format");
         };
     }
 
@@ -49,11 +49,14 @@ enum ResultFormat {
             case TURTLE -> RDFFormat.TURTLE_BLOCKS;
             case N_TRIPLES -> RDFFormat.NTRIPLES_UTF8;
             case RDF_XML -> RDFFormat.RDFXML_PLAIN;
-            case JSON, XML, CSV, TSV -> throw new IllegalStateException(this + " is a form of tables");
+            case JSON, XML, CSV, TSV -> throw new IllegalStateException(this + " is a result set format");
         };
     }
 
-    /** The form that the caller likes best (RFC 9110, section 12.5.1), the first of equals; absent where it takes none. */
+    /**
+     * Negotiates the format from an Accept header (RFC 9110, section 12.5.1). Ties go to the first declared format.
+     * Returns empty if no format is acceptable.
+     */
     static Optional<ResultFormat> of(String accept, boolean graph) {
         ResultFormat best = null;
         double most = 0;
@@ -92,7 +95,7 @@ enum ResultFormat {
         return 1;
     }
 
-    /** How exactly a range means this form: 0 is not at all. */
+    /** Returns how specifically a media range matches this format, or 0 if it does not match. */
     private int closeness(String range) {
         int end = contentType.indexOf(';');
         String name = end < 0 ? contentType : contentType.substring(0, end);

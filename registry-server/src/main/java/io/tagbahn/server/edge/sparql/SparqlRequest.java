@@ -14,22 +14,22 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A query as the SPARQL 1.1 Protocol carries it.
+ * A query request of the SPARQL 1.1 Protocol.
  *
- * @param defaultGraphs whose union is the default graph; empty where the query says so itself, or nobody does
- * @param namedGraphs the same for named graphs
- * @param accept what the caller takes, as it says
+ * @param defaultGraphs the graphs whose union is the default graph; empty if the request names none
+ * @param namedGraphs the named graphs; empty if the request names none
+ * @param accept the Accept header
  */
 record SparqlRequest(String query, List<String> defaultGraphs, List<String> namedGraphs, String accept) {
 
-    /** Parameters of a form; one that has more was made for something else. */
+    /** Maximum parameters in a form body, far more than a SPARQL request needs. */
     private static final int PARAMETERS_MAX = 1_000;
 
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final String QUERY = "application/sparql-query";
     private static final String UPDATE = "application/sparql-update";
 
-    /** A request that this part doesn't answer whatever it asks, as a status of HTTP and what to do. */
+    /** Signals an unsupported HTTP method or content type, with the status to respond with. */
     static final class Unsuited extends Exception {
         private static final long serialVersionUID = 1;
         private final int status;
@@ -45,24 +45,26 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
     }
 
     /**
-     * Reads a request.
+     * Parses an HTTP request.
      *
-     * @param queryBytesMax of the query
+     * @param queryBytesMax maximum size of the query text
      * @throws InvalidArgument with field {@code query}
      */
     static SparqlRequest of(WebRequest request, int queryBytesMax) throws Unsuited {
         Map<String, List<String>> parameters = parameters(request);
         if (parameters.containsKey("update")) {
-            throw new InvalidArgument("update", "nothing is changed over SPARQL: register, or put ontologies");
+            throw new InvalidArgument(
+                    "update", "SPARQL is read-only; use the registration and ontology APIs to make changes");
         }
         List<String> queries = parameters.getOrDefault("query", List.of());
         if (queries.size() != 1) {
-            throw new InvalidArgument("query", queries.isEmpty() ? "missing" : "given " + queries.size() + " times");
+            throw new InvalidArgument(
+                    "query", queries.isEmpty() ? "missing" : "must be given once, got " + queries.size() + " values");
         }
         String query = queries.get(0);
         if (query.length() > queryBytesMax
                 || StandardCharsets.UTF_8.encode(query).remaining() > queryBytesMax) {
-            throw new InvalidArgument("query", "longer than " + queryBytesMax + " bytes of UTF-8");
+            throw new InvalidArgument("query", "must be at most " + queryBytesMax + " bytes of UTF-8");
         }
         return new SparqlRequest(
                 query,
@@ -76,7 +78,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
             return request.parameters();
         }
         if (!request.method().equals("POST")) {
-            throw new Unsuited(405, "GET and POST are answered");
+            throw new Unsuited(405, "method not allowed; use GET or POST");
         }
         String type = request.header("content-type").orElse("");
         int end = type.indexOf(';');
@@ -92,8 +94,9 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
                     return both;
                 }));
             }
-            case UPDATE -> throw new InvalidArgument("update", "nothing is changed over SPARQL");
-            default -> throw new Unsuited(415, "a body is " + FORM + " or " + QUERY + ", not '" + bare + "'");
+            case UPDATE -> throw new InvalidArgument("update", "SPARQL is read-only");
+            default ->
+                throw new Unsuited(415, "content type must be " + FORM + " or " + QUERY + ", got '" + bare + "'");
         }
         return all;
     }
@@ -102,7 +105,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(body.duplicate()).toString();
         } catch (CharacterCodingException e) {
-            throw new InvalidArgument("query", "is not UTF-8");
+            throw new InvalidArgument("query", "is not valid UTF-8");
         }
     }
 
@@ -110,7 +113,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
         Map<String, List<String>> parameters = new LinkedHashMap<>();
         String[] pairs = body.split("&", PARAMETERS_MAX + 1);
         if (pairs.length > PARAMETERS_MAX) {
-            throw new InvalidArgument("query", "comes with more than " + PARAMETERS_MAX + " parameters");
+            throw new InvalidArgument("query", "form has more than " + PARAMETERS_MAX + " parameters");
         }
         for (String pair : pairs) {
             int equals = pair.indexOf('=');
@@ -125,7 +128,8 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new InvalidArgument("query", "holds a percent sign without two hexadecimal digits");
+            throw new InvalidArgument(
+                    "query", "contains a percent sign that is not followed by two hexadecimal digits");
         }
     }
 }

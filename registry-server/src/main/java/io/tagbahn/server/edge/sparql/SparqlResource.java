@@ -37,10 +37,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SPARQL 1.1 queries about the registry, over the SPARQL 1.1 Protocol.
+ * The SPARQL 1.1 Protocol endpoint for querying the registry.
  *
- * <p>Queries are answered by few threads of their own, from copies of the registry, within what {@link SparqlTerms}
- * allow. They change nothing, and reach nothing else.
+ * <p>Queries run on a small dedicated thread pool, against registry snapshots, within the limits of
+ * {@link SparqlTerms}. They are read-only and cannot access anything outside the registry.
  */
 public final class SparqlResource implements WebResource, AutoCloseable {
 
@@ -49,10 +49,10 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
     private static final long CLOSE_SECONDS = 5;
 
-    /** How old the copy was that a query was answered from, in milliseconds. */
+    /** Age of the snapshot that the query ran against, in milliseconds. */
     static final String AGE_HEADER = "tagbahn-age-millis";
 
-    /** Whether something may be missing from it. */
+    /** Present if the snapshot may be incomplete. */
     static final String DEGRADED_HEADER = "tagbahn-degraded";
 
     private final RegistryReader reader;
@@ -83,7 +83,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it but how long others wait
+    @SuppressWarnings("ThreadPriorityCheck") // the priority is only a hint that favours other requests
     private static Thread thread(Runnable work, int number) {
         Thread thread = Threads.daemon("sparql-" + number, work);
         thread.setPriority(Thread.MIN_PRIORITY);
@@ -98,7 +98,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     @Override
     public CompletionStage<WebResponse> handle(WebRequest request) {
         if (!request.path().equals(path())) {
-            return CompletableFuture.failedFuture(new NotFound("nothing is found under " + request.path()));
+            return CompletableFuture.failedFuture(new NotFound("no resource at " + request.path()));
         }
         SparqlRequest asked;
         try {
@@ -109,7 +109,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
             return CompletableFuture.failedFuture(e);
         }
         long arrivedNanos = ticker.getAsLong();
-        // What was read for one caller is told to others: each is admitted by itself.
+        // Snapshots are shared between callers, so authorize each caller with a service call of its own.
         return meaning.closure(request.context())
                 .thenCompose(admitted -> submitted(asked, request.context(), arrivedNanos));
     }
@@ -121,7 +121,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         } catch (RejectedExecutionException e) {
             answer.completeExceptionally(
                     threads.isShutdown()
-                            ? new NotReady("the node is stopping: ask another", Optional.empty())
+                            ? new NotReady("node is shutting down; retry on another node", Optional.empty())
                             : busy());
         }
         return answer;
@@ -129,7 +129,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
 
     private static Overloaded busy() {
         return new Overloaded(
-                "as many queries of SPARQL are under way as may be", Signal.RETRY_AFTER, Optional.of(BUSY_RETRY));
+                "too many concurrent SPARQL queries; retry later", Signal.RETRY_AFTER, Optional.of(BUSY_RETRY));
     }
 
     private void answer(
@@ -141,8 +141,8 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         } catch (StackOverflowError e) {
             answer.completeExceptionally(CheckedQuery.tooDeep());
         } catch (RuntimeException | Error e) {
-            log.error("a query of SPARQL failed", e);
-            answer.completeExceptionally(new RegistryFault("the query failed: " + e, e));
+            log.error("SPARQL query failed", e);
+            answer.completeExceptionally(new RegistryFault("query failed: " + e, e));
         }
     }
 
@@ -151,7 +151,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                 .filter(deadline -> deadline.compareTo(terms.time()) < 0)
                 .orElse(terms.time());
         if (ticker.getAsLong() - arrivedNanos >= time.toNanos()) {
-            throw busy(); // whoever asked has waited for as long as an answer may take
+            throw busy(); // the query spent its whole time limit in the queue
         }
         Jena.start();
         Budget budget = new Budget(terms, ticker, time);
@@ -174,9 +174,9 @@ public final class SparqlResource implements WebResource, AutoCloseable {
             return problem(
                     406,
                     graph
-                            ? "graphs are told in text/turtle, application/n-triples and application/rdf+xml"
-                            : "tables are told in application/sparql-results+json, application/sparql-results+xml, text/csv"
-                                    + " and text/tab-separated-values");
+                            ? "graph results are available as text/turtle, application/n-triples and application/rdf+xml"
+                            : "result sets are available as application/sparql-results+json, "
+                                    + "application/sparql-results+xml, text/csv and text/tab-separated-values");
         }
         RegistrySnapshot copy = reader.copy(context, budget);
         Map<String, String> headers = new LinkedHashMap<>();
@@ -198,7 +198,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                 .answer(headers);
     }
 
-    /** A refusal that is one of HTTP alone (RFC 9457). */
+    /** Builds a problem response (RFC 9457) for an HTTP-level error. */
     private static WebResponse problem(int status, String detail) {
         String text = "{\"type\":\"about:blank\",\"status\":" + status + ",\"detail\":\""
                 + detail.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
@@ -210,13 +210,13 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                 status == 405 ? Map.of("allow", "GET, HEAD, POST") : Map.of());
     }
 
-    /** Ends the queries that are under way. */
+    /** Interrupts running queries and stops the worker threads. */
     @Override
     public void close() {
         threads.shutdownNow();
         try {
             if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                log.warn("a query of SPARQL goes on while the node stops");
+                log.warn("a SPARQL query is still running at shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

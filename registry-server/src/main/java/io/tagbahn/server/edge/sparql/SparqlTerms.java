@@ -4,18 +4,18 @@ package io.tagbahn.server.edge.sparql;
 import java.time.Duration;
 
 /**
- * What queries may cost.
+ * Resource limits for SPARQL queries.
  *
- * @param time of one query, with its wait for the copy of the registry
- * @param queriesAtOnce that are answered side by side, each by a thread
- * @param queriesWaiting that may wait for a thread; more are refused
- * @param queryBytes of the text of one query
- * @param rows of one answer, or triples
- * @param answerBytes of one answer
- * @param rowsHeld rows that one query may sort, group, join or tell apart in memory, in all
- * @param copyAge how old the copy of the registry may be that a query is answered from
- * @param copyBytes memory for that copy, about
- * @param ontologyTriples of all ontologies that are kept to be queried
+ * @param time time limit per query, including the wait for a registry snapshot
+ * @param queriesAtOnce maximum concurrent queries, each on its own thread
+ * @param queriesWaiting maximum queries queued for a thread; further ones are rejected
+ * @param queryBytes maximum size of a query's text
+ * @param rows maximum rows or triples in a result
+ * @param answerBytes maximum size of a result
+ * @param rowsHeld maximum total rows that a query may keep in memory to sort, group, join or deduplicate
+ * @param copyAge how long a registry snapshot is reused
+ * @param copyBytes approximate memory limit for the snapshot
+ * @param ontologyTriples maximum total triples of the ontologies cached for queries
  */
 public record SparqlTerms(
         Duration time,
@@ -44,7 +44,7 @@ public record SparqlTerms(
 
     private static void atLeast(long least, String name, long value) {
         if (value < least) {
-            throw new IllegalArgumentException(name + " " + value + " < " + least);
+            throw new IllegalArgumentException(name + " must be at least " + least + ", got " + value);
         }
     }
 }

@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The vocabulary in which the registry tells of itself, as a document in Turtle. */
+/** Serves the registry's RDF vocabulary as a Turtle document. */
 public final class VocabularyResource implements WebResource {
 
     private static final Map<String, String> ALLOWED = Map.of("allow", "GET, HEAD");
 
     private final String text = text();
 
-    /** The document. */
+    /** Loads the document from the classpath. */
     static String text() {
         try (InputStream document = VocabularyResource.class.getResourceAsStream("vocabulary.ttl")) {
             if (document == null) {
-                throw new IllegalStateException("the vocabulary is missing from the program");
+                throw new IllegalStateException("vocabulary.ttl is missing from the classpath");
             }
             return new String(document.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -40,7 +40,10 @@ public final class VocabularyResource implements WebResource {
     public CompletionStage<WebResponse> handle(WebRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return CompletableFuture.completedFuture(new WebResponse(
-                    405, "text/plain; charset=utf-8", StandardCharsets.UTF_8.encode("GET is answered"), ALLOWED));
+                    405,
+                    "text/plain; charset=utf-8",
+                    StandardCharsets.UTF_8.encode("method not allowed; use GET"),
+                    ALLOWED));
         }
         return CompletableFuture.completedFuture(WebResponse.ok("text/turtle; charset=utf-8", text));
     }

@@ -6,7 +6,9 @@ import io.tagbahn.model.InvalidArgument;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** A range of addresses that begin with the same bits, as in {@code 10.0.0.0/8}; written without a length, one address. */
+/**
+ * An IP address range in CIDR notation, such as {@code 10.0.0.0/8}. Without a prefix length, it is a single address.
+ */
 public final class AddressRange {
 
     private final byte[] first;
@@ -17,13 +19,13 @@ public final class AddressRange {
         this.bits = bits;
     }
 
-    /** @throws InvalidArgument where the text is no address with a length in bits behind it */
+    /** @throws InvalidArgument if the text is not an IP address with an optional prefix length */
     public static AddressRange parse(String text) {
         int slash = text.indexOf('/');
         Optional<InetAddress> address =
                 Host.parse(slash < 0 ? text : text.substring(0, slash)).address();
         if (address.isEmpty()) {
-            throw new InvalidArgument("range", "'" + text + "' does not begin with an IPv4 or IPv6 address");
+            throw new InvalidArgument("range", "'" + text + "' must start with an IPv4 or IPv6 address");
         }
         byte[] bytes = address.get().getAddress();
         int most = bytes.length * Byte.SIZE;
@@ -44,10 +46,10 @@ public final class AddressRange {
     }
 
     private static InvalidArgument wrongLength(String text, int most) {
-        return new InvalidArgument("range", "'" + text + "' does not end in a length within 0.." + most);
+        return new InvalidArgument("range", "prefix length must be between 0 and " + most + ", got '" + text + "'");
     }
 
-    /** Whether the address lies within; never one of the other family. */
+    /** Returns whether the range contains the address. An address of the other IP family never matches. */
     public boolean contains(InetAddress address) {
         byte[] other = address.getAddress();
         if (other.length != first.length) {

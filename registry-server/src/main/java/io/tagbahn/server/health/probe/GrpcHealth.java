@@ -7,14 +7,14 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.OptionalInt;
 
 /**
- * The two messages of {@code grpc.health.v1.Health/Check}, each behind the five bytes that gRPC puts before a message:
- * the request holds a service in field 1, the response a status in field 1.
+ * Encodes the request and decodes the response of {@code grpc.health.v1.Health/Check}. Each message follows gRPC's
+ * five-byte prefix. Field 1 is the service name in the request and the status in the response.
  */
 final class GrpcHealth {
 
     static final int SERVING = 1;
 
-    /** Far more than a status takes. */
+    /** Far more than a valid response needs. */
     static final int RESPONSE_BYTES_MAX = 256;
 
     private static final int PREFIX_BYTES = 5;
@@ -28,7 +28,7 @@ final class GrpcHealth {
         message.writeByte(0).writeInt(0);
         if (!service.isEmpty()) {
             message.writeByte(TEXT_FIELD_1);
-            int length = service.length(); // it is ASCII
+            int length = service.length(); // the service name is ASCII
             while (length > 0x7F) {
                 message.writeByte((length & 0x7F) | 0x80);
                 length >>>= 7;
@@ -39,10 +39,10 @@ final class GrpcHealth {
         return message.setInt(1, message.readableBytes() - PREFIX_BYTES);
     }
 
-    /** The status in a response, 0 where it holds none; absent where it can't be read. */
+    /** Returns the status in a response, 0 if the field is absent, or empty if the response is malformed. */
     static OptionalInt status(ByteBuf response) {
         if (response.readableBytes() < PREFIX_BYTES
-                || response.readByte() != 0 // compressed, which was not asked for
+                || response.readByte() != 0 // compression was not negotiated
                 || response.readInt() != response.readableBytes()) {
             return OptionalInt.empty();
         }
@@ -69,7 +69,7 @@ final class GrpcHealth {
         return OptionalInt.of((int) Math.min(Integer.MAX_VALUE, status));
     }
 
-    /** -1 where there is none. */
+    /** Reads a varint. Returns -1 if it is malformed or negative. */
     private static long varint(ByteBuf bytes) {
         long value = 0;
         for (int i = 0; i < VARINT_BYTES_MAX && bytes.isReadable(); i++) {

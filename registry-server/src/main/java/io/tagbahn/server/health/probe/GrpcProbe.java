@@ -22,8 +22,13 @@ import io.netty.handler.codec.http2.Http2StreamFrame;
 import io.tagbahn.model.HealthProbe;
 import java.util.OptionalInt;
 
-/** A check over gRPC: one call on one stream of HTTP/2, begun without an upgrade. */
-@SuppressWarnings("FutureReturnValueIgnored") // what becomes of a connection shows in its handlers
+/**
+ * A gRPC health probe: one call on one HTTP/2 stream, with prior knowledge instead of an upgrade.
+ *
+ * <p>It uses Netty's HTTP/2 codec directly, because grpc-java and protobuf would add megabytes and a second copy of
+ * Netty.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures reach the handlers
 final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
 
     private static final int HEAD_BYTES_MAX = 8 << 10;
@@ -37,7 +42,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
         this.response = response;
     }
 
-    /** Speaks HTTP/2 on a connection that stands, and asks once it does. */
+    /** Starts HTTP/2 on an established connection and sends the request. */
     static void start(Channel connection, ProbeInFlight probe) {
         Http2Settings settings = Http2Settings.defaultSettings()
                 .pushEnabled(false)
@@ -67,7 +72,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
                 });
     }
 
-    /** Streams that the server opens are not wanted. */
+    /** Closes streams that the server opens. */
     @io.netty.channel.ChannelHandler.Sharable
     private static final class ClosesStreams extends ChannelInboundHandlerAdapter {
         @Override
@@ -76,7 +81,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
         }
     }
 
-    /** What ends the connection ends the check. */
+    /** Fails the probe if the connection closes or breaks. */
     private static final class Connection extends ChannelInboundHandlerAdapter {
         private final ProbeInFlight probe;
 
@@ -86,7 +91,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            probe.failed("the connection was closed without an answer");
+            probe.failed("connection closed without a response");
         }
 
         @Override
@@ -119,7 +124,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
             }
         } else if (frame instanceof Http2DataFrame data) {
             if (data.content().readableBytes() > response.maxCapacity() - response.writerIndex()) {
-                probe.failed("the answer is too long");
+                probe.failed("response too large");
                 return;
             }
             response.writeBytes(data.content());
@@ -127,14 +132,14 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
                 conclude();
             }
         } else if (frame instanceof Http2ResetFrame) {
-            probe.failed("the call was reset");
+            probe.failed("stream reset");
         }
     }
 
     private void headers(Http2Headers headers) {
         CharSequence http = headers.status();
         if (http != null && !http.toString().equals("200")) {
-            probe.failed("HTTP " + (http.length() == 3 ? http : "status that is none"));
+            probe.failed("HTTP " + (http.length() == 3 ? http : "status is invalid"));
         }
         CharSequence status = headers.get("grpc-status");
         if (status != null) {
@@ -145,12 +150,12 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private void conclude() {
         if (!grpcStatus.equals("0")) {
             boolean known = grpcStatus.matches("[0-9]{1,3}");
-            probe.failed(known ? "gRPC status " + grpcStatus : "the answer is no gRPC");
+            probe.failed(known ? "gRPC status " + grpcStatus : "not a gRPC response");
             return;
         }
         OptionalInt status = GrpcHealth.status(response);
         if (status.isEmpty()) {
-            probe.failed("the answer can't be read");
+            probe.failed("malformed response");
         } else if (status.getAsInt() == GrpcHealth.SERVING) {
             probe.passed();
         } else {
@@ -160,7 +165,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        probe.failed("the call ended without an answer");
+        probe.failed("stream closed without a response");
     }
 
     @Override

@@ -16,13 +16,13 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.tagbahn.model.HealthProbe;
 
-/** A check over HTTP: one GET, of whose answer the head alone is read. */
-@SuppressWarnings("FutureReturnValueIgnored") // what becomes of a connection shows in its handlers
+/** An HTTP health probe: sends one GET and reads only the response head. */
+@SuppressWarnings("FutureReturnValueIgnored") // channel failures reach the handlers
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int LINE_BYTES_MAX = 4 << 10;
     private static final int HEAD_BYTES_MAX = 16 << 10;
-    /** Answers with a status of 100 to 199 that may come before the one that counts. */
+    /** Maximum 1xx responses before the final one. */
     private static final int INTERIM_MAX = 8;
 
     private final ProbeInFlight probe;
@@ -53,13 +53,13 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
         if (message.decoderResult().isFailure()) {
-            probe.failed("the answer is no HTTP");
+            probe.failed("not an HTTP response");
         } else if (message instanceof HttpResponse response) {
             HttpStatusClass kind = response.status().codeClass();
             if (kind == HttpStatusClass.SUCCESS) {
                 probe.passed();
             } else if (kind == HttpStatusClass.REDIRECTION) {
-                probe.failed("HTTP " + response.status().code() + ", which is not followed");
+                probe.failed("HTTP " + response.status().code() + " (redirects are not followed)");
             } else if (kind != HttpStatusClass.INFORMATIONAL || ++interim > INTERIM_MAX) {
                 probe.failed("HTTP " + response.status().code());
             }
@@ -68,7 +68,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        probe.failed("the connection was closed without an answer");
+        probe.failed("connection closed without a response");
     }
 
     @Override

@@ -32,12 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes checks over the network, on a thread of their own: a connection for each, closed as soon as something is found.
+ * Runs network probes on a dedicated event loop. Each probe opens its own connection and closes it as soon as the
+ * result is known.
  *
- * <p>A host name is looked up for each check, and the address that was found is the one that is judged and connected to.
- * A slow resolver says nothing of the instance, whose time-out begins with connecting.
+ * <p>Host names are resolved for every probe, and the address that is validated is the one that is connected to. A slow
+ * resolver says nothing about the instance, so the check's timeout starts with the connection attempt.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what follows of a finding can't fail
+@SuppressWarnings("FutureReturnValueIgnored") // the completion callbacks cannot fail
 public final class NettyProber implements Prober, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(NettyProber.class);
@@ -55,13 +56,16 @@ public final class NettyProber implements Prober, AutoCloseable {
     private final ThreadPoolExecutor lookups;
     private final Resolver resolver;
 
-    /** What finds the addresses of a host name; it may block. */
+    /** Resolves a host name. May block. */
     @FunctionalInterface
     interface Resolver {
         List<InetAddress> addresses(String name) throws UnknownHostException;
     }
 
-    /** @param inFlightMax checks under way at a time, those that other nodes ask for among them; more are not made */
+    /**
+     * @param inFlightMax maximum concurrent probes, including those requested by other nodes; further probes are
+     *     skipped
+     */
     public NettyProber(ProbeTargets targets, int inFlightMax) {
         this(targets, inFlightMax, name -> List.of(InetAddress.getAllByName(name)));
     }
@@ -87,7 +91,7 @@ public final class NettyProber implements Prober, AutoCloseable {
         ProbeInFlight probe = new ProbeInFlight(instance);
         if (inFlight.incrementAndGet() > inFlightMax) {
             inFlight.decrementAndGet();
-            probe.finding.complete(ProbeResult.unknown("too many checks are under way"));
+            probe.finding.complete(ProbeResult.unknown("too many probes in flight"));
             return probe.finding;
         }
         probe.finding.whenComplete((found, error) -> inFlight.decrementAndGet());
@@ -96,16 +100,17 @@ public final class NettyProber implements Prober, AutoCloseable {
             if (address.isPresent()) {
                 connect(List.of(address.get()), instance.checkedPort(), probe);
             } else {
-                Future<?> limit = limit(probe, ProbeResult.unknown("the host name wasn't looked up in time"));
+                Future<?> limit = limit(probe, ProbeResult.unknown("host name resolution timed out"));
                 lookups.execute(() -> lookUp(instance, probe, limit));
             }
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(ProbeResult.unknown("too many host names are being looked up, or the node stops"));
+            probe.finding.complete(
+                    ProbeResult.unknown("too many pending host name resolutions, or the node is shutting down"));
         }
         return probe.finding;
     }
 
-    /** Ends a check with this finding one time-out from now, unless that is cancelled. */
+    /** Completes the probe with the given result after its timeout, unless the returned timer is cancelled. */
     private Future<?> limit(ProbeInFlight probe, ProbeResult late) {
         Runnable end = () -> probe.finding.complete(late);
         Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
@@ -115,7 +120,7 @@ public final class NettyProber implements Prober, AutoCloseable {
 
     private void lookUp(Instance instance, ProbeInFlight probe, Future<?> limit) {
         if (probe.finding.isDone()) {
-            return; // waiting for a thread took all its time
+            return; // timed out while queued
         }
         try {
             List<InetAddress> found = resolver.addresses(probe.host);
@@ -123,14 +128,14 @@ public final class NettyProber implements Prober, AutoCloseable {
                 connect(found, instance.checkedPort(), probe);
             }
         } catch (UnknownHostException e) {
-            probe.finding.complete(ProbeResult.unknown("the host name isn't known here"));
+            probe.finding.complete(ProbeResult.unknown("unknown host"));
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(ProbeResult.unknown("the node stops"));
+            probe.finding.complete(ProbeResult.unknown("node is shutting down"));
         }
     }
 
     private void connect(List<InetAddress> addresses, int port, ProbeInFlight probe) {
-        String refusal = "no address";
+        String refusal = "host has no address";
         for (InetAddress address : addresses) {
             Optional<String> refused = targets.refusal(address);
             if (refused.isEmpty()) {
@@ -143,11 +148,11 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {
-        limit(probe, ProbeResult.failed("no answer within " + probe.timeoutMillis + " ms"));
+        limit(probe, ProbeResult.failed("no response within " + probe.timeoutMillis + " ms"));
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the check's own is what counts
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the probe has its own timeout
                 .option(ChannelOption.SO_RCVBUF, READ_BYTES_MAX)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new ChannelInitializer<Channel>() {
@@ -173,8 +178,9 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     /**
-     * Goes on as soon as the connection stands, and TLS where that is spoken. It is a handler because what follows has to
-     * be in its place before the first bytes come: a listener may hear of the connection later than that.
+     * Continues the probe once the connection, and TLS if enabled, is established. This is a handler rather than a
+     * listener because the next handlers must be installed before the first bytes arrive, and a listener may run later
+     * than that.
      */
     private static final class Beginning extends ChannelInboundHandlerAdapter {
 
@@ -213,7 +219,7 @@ public final class NettyProber implements Prober, AutoCloseable {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            probe.failed("the connection was closed without an answer");
+            probe.failed("connection closed without a response");
         }
 
         @Override
@@ -222,14 +228,14 @@ public final class NettyProber implements Prober, AutoCloseable {
         }
     }
 
-    /** Ends within two seconds; checks under way come to nothing. */
+    /** Stops within two seconds and abandons the probes in flight. */
     @Override
     public void close() {
         lookups.shutdownNow();
         var ended = loop.shutdownGracefully(0, CLOSE_BOUND.toMillis() / 2, TimeUnit.MILLISECONDS);
         try {
             if (!ended.await(CLOSE_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("the thread of checks did not end within {}", CLOSE_BOUND);
+                log.warn("health probe thread did not stop within {}", CLOSE_BOUND);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -15,15 +15,15 @@ import java.net.SocketException;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
-/** A check under way, of which the first thing found counts. */
-@SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the end of a connection
+/** A running probe. The first result wins. */
+@SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the channel to close
 final class ProbeInFlight {
 
     final HealthProbe probe;
     final boolean tls;
     final long timeoutMillis;
     final CompletableFuture<ProbeResult> finding = new CompletableFuture<>();
-    /** A name or an address. */
+    /** A host name or an IP address. */
     final String host;
 
     private final String authority;
@@ -37,7 +37,7 @@ final class ProbeInFlight {
         this.authority = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + instance.checkedPort();
     }
 
-    /** The instance's own address, as a Host header has it. */
+    /** Returns the instance's host and port in the format of a Host header. */
     String authority() {
         return authority;
     }
@@ -50,32 +50,32 @@ final class ProbeInFlight {
         finding.complete(ProbeResult.failed(reason));
     }
 
-    /** What breaks a connection that stood is the instance's affair. */
+    /** Fails the probe. An error on an established connection is attributed to the instance. */
     void broken(Throwable error) {
         Throwable cause = error instanceof DecoderException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof SSLException) {
-            failed("no TLS");
+            failed("TLS error");
             return;
         }
-        failed(cause instanceof IOException ? "the connection broke" : "the answer can't be read");
+        failed(cause instanceof IOException ? "connection lost" : "malformed response");
     }
 
-    /** Some connections can't be made for reasons that lie here. */
+    /** Handles a failed connection attempt. The result is unknown if the cause may be local. */
     void notConnected(Throwable error) {
         if (error instanceof NoRouteToHostException) {
-            failed("no route to the host");
+            failed("no route to host");
         } else if (error instanceof ConnectException && !(error instanceof BindException)) {
-            failed("the connection is refused");
+            failed("connection refused");
         } else if (error instanceof SocketException
                 && String.valueOf(error.getMessage()).contains("unreachable")) {
-            failed("the network is unreachable");
+            failed("network unreachable");
         } else {
-            finding.complete(ProbeResult.unknown(
-                    "no connection could be made: " + error.getClass().getSimpleName()));
+            finding.complete(
+                    ProbeResult.unknown("cannot connect: " + error.getClass().getSimpleName()));
         }
     }
 
-    /** Ends the connection as soon as something is found. */
+    /** Closes the channel as soon as the probe has a result. */
     void closes(Channel channel) {
         finding.whenComplete((found, error) -> channel.close());
     }

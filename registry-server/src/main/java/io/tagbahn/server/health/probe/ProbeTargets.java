@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The addresses to which checks may go. Whoever registers names the address, so that the registry must not be made to
- * ask where its own network lets it in and the caller's doesn't.
+ * Restricts the addresses that probes may connect to. The registrant chooses the address, so without this check it
+ * could make the registry connect to hosts that the registrant cannot reach itself (server-side request forgery).
  *
- * @param allowed where there are any, only these
- * @param denied never these, be they allowed
- * @param loopback whether the node's own loopback may be asked without being allowed
+ * @param allowed if not empty, only these ranges may be probed
+ * @param denied ranges that are never probed, even if they are allowed
+ * @param loopback whether loopback addresses may be probed without being listed in {@code allowed}
  */
 public record ProbeTargets(List<AddressRange> allowed, List<AddressRange> denied, boolean loopback) {
 
-    /** The prefix under which IPv6 networks carry IPv4 addresses (RFC 6052). */
+    /** The NAT64 prefix, which embeds IPv4 addresses in IPv6 (RFC 6052). */
     private static final AddressRange TRANSLATED = AddressRange.parse("64:ff9b::/96");
 
     private static final AddressRange THIS_NETWORK = AddressRange.parse("0.0.0.0/8");
@@ -29,14 +29,17 @@ public record ProbeTargets(List<AddressRange> allowed, List<AddressRange> denied
         denied = List.copyOf(denied);
     }
 
-    /** Whether a node that is reached at this host has nothing but its own loopback to check. */
+    /**
+     * Returns whether a host is a loopback address or {@code localhost}. A node that advertises such a host has only
+     * local instances to check.
+     */
     public static boolean isLoopback(Host host) {
         return host.address()
                 .map(InetAddress::isLoopbackAddress)
                 .orElse(host.toString().equals("localhost"));
     }
 
-    /** Why the address may not be asked; absent where it may. */
+    /** Returns the reason why the address may not be probed, or empty if it may. */
     public Optional<String> refusal(InetAddress address) {
         InetAddress meant = TRANSLATED.contains(address) ? translated(address) : address;
         String text = meant.getHostAddress();
@@ -44,18 +47,19 @@ public record ProbeTargets(List<AddressRange> allowed, List<AddressRange> denied
                 || meant.isMulticastAddress()
                 || THIS_NETWORK.contains(meant)
                 || BROADCAST.contains(meant)) {
-            return Optional.of(text + " is no address of one host");
+            return Optional.of(text + " is not a unicast address");
         }
         if (denied.stream().anyMatch(range -> range.contains(meant) || range.contains(address))) {
-            return Optional.of(text + " may not be checked (health.deny)");
+            return Optional.of(text + " is blocked by health.deny");
         }
         if (!allowed.isEmpty()) {
             return allowed.stream().anyMatch(range -> range.contains(meant) || range.contains(address))
                     ? Optional.empty()
-                    : Optional.of(text + " may not be checked (health.allow)");
+                    : Optional.of(text + " is not listed in health.allow");
         }
         return meant.isLoopbackAddress() && !loopback
-                ? Optional.of(text + " is this node itself, which is reached at another address (health.allow)")
+                ? Optional.of(text + " is a loopback address, but this node advertises another "
+                        + "address; add it to health.allow to probe it")
                 : Optional.empty();
     }
 
@@ -64,7 +68,8 @@ public record ProbeTargets(List<AddressRange> allowed, List<AddressRange> denied
         try {
             return InetAddress.getByAddress(Arrays.copyOfRange(bytes, bytes.length - 4, bytes.length));
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("address " + address, e); // four bytes are one
+            throw new IllegalArgumentException(
+                    "invalid address " + address, e); // unreachable: four bytes are always a valid address
         }
     }
 }

@@ -12,20 +12,17 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.tagbahn.model.HealthProbe;
 import javax.net.ssl.SSLException;
 
-/**
- * TLS of checks, which takes any certificate: a check tells nothing that others may not know, and it asks whether
- * something works, not who it is.
- */
+/** TLS for probes. Any certificate is accepted, because a probe sends no secrets and tests health, not identity. */
 final class ProbeTls {
 
     private ProbeTls() {}
 
-    /** Made where it is needed: the first use of TLS takes a while. */
+    /** Initialized lazily, because setting up TLS is slow. */
     private static final class Plain {
         static final SslContext CONTEXT = built(builder());
     }
 
-    /** For HTTP/2, which has to be agreed upon in the handshake. */
+    /** The context for HTTP/2, which is negotiated with ALPN. */
     private static final class Http2 {
         static final SslContext CONTEXT = built(builder()
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -39,7 +36,7 @@ final class ProbeTls {
         try {
             return builder.build();
         } catch (SSLException e) {
-            throw new IllegalStateException("every Java has TLS", e);
+            throw new IllegalStateException("TLS is not available in this JVM", e);
         }
     }
 
@@ -50,7 +47,7 @@ final class ProbeTls {
                 .endpointIdentificationAlgorithm(null);
     }
 
-    /** Puts TLS before whatever else the connection speaks. How long it may take is the check's affair. */
+    /** Adds TLS at the front of the pipeline. The probe's timeout also covers the handshake. */
     static void addTo(Channel channel, ProbeInFlight probe, int port) {
         SslContext context = probe.probe instanceof HealthProbe.Grpc ? Http2.CONTEXT : Plain.CONTEXT;
         SslHandler handler = context.newHandler(channel.alloc(), probe.host, port);

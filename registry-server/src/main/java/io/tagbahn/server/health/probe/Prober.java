@@ -6,18 +6,19 @@ import io.tagbahn.server.health.ProbeResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What makes a check of an instance. */
+/** Probes the health of an instance. */
 @FunctionalInterface
 public interface Prober {
 
     /**
-     * Makes the check that the instance has, once, and within its time-out; looking up a host name may take as long
-     * again. Never blocks; the stage never fails and completes on any thread.
+     * Runs the instance's check once, within its timeout. Resolving a host name may take up to the same time in
+     * addition. Never blocks. The stage never fails and may complete on any thread.
      */
     CompletionStage<ProbeResult> probe(Instance instance);
 
-    /** That of a node that checks nothing, and still has to end what was found before. */
+    /** Returns the prober for a node with health checks disabled. Its results still clear earlier failing verdicts. */
     static Prober off() {
-        return instance -> CompletableFuture.completedFuture(ProbeResult.notAllowed("this node checks nothing"));
+        return instance ->
+                CompletableFuture.completedFuture(ProbeResult.notAllowed("health checks are disabled on this node"));
     }
 }

@@ -107,7 +107,7 @@ class NettyProberTest {
             port = server.getLocalPort();
             assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.PASSED);
         }
-        assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.failed("the connection is refused"));
+        assertThat(found(new HealthProbe.Tcp(), port)).isEqualTo(ProbeResult.failed("connection refused"));
     }
 
     @ParameterizedTest
@@ -134,17 +134,17 @@ class NettyProberTest {
                 "HTTP/1.1 404 Gone\r\n\r\n",
                 "HTTP 404",
                 "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1/\r\n\r\n",
-                "HTTP 302, which is not followed",
+                "HTTP 302 (redirects are not followed)",
                 "SSH-2.0-OpenSSH_9.2\r\n\r\n",
-                "the answer is no HTTP",
+                "not an HTTP response",
                 "HTTP/1.1 200 " + "x".repeat(100_000) + "\r\n\r\n",
-                "the answer is no HTTP",
+                "not an HTTP response",
                 "HTTP/1.1 200 OK\r\nA: " + "x".repeat(100_000) + "\r\n\r\n",
-                "the answer is no HTTP",
+                "not an HTTP response",
                 "",
-                "no answer within 700 ms",
+                "no response within 700 ms",
                 "HTTP/1.1 200 OK\r\nHalf-a-head: ",
-                "no answer within 700 ms");
+                "no response within 700 ms");
         for (Map.Entry<String, String> each : reasons.entrySet()) {
             assertThat(found(probe, says(each.getKey())))
                     .as(each.getKey().substring(0, Math.min(40, each.getKey().length())))
@@ -227,8 +227,8 @@ class NettyProberTest {
     void whatSpeaksNoTlsFailsByTls() throws Exception {
         for (HealthProbe probe :
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
-            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("no TLS"));
-            assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no answer within 700 ms"));
+            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("TLS error"));
+            assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no response within 700 ms"));
         }
     }
 
@@ -277,7 +277,7 @@ class NettyProberTest {
         try (NettyProber slow = new NettyProber(HERE, 8, resolver)) {
             for (int i = 0; i < 5; i++) {
                 assertThat(found(slow, instance(tcp, "slow" + i, port).withCheck(brief)))
-                        .isEqualTo(ProbeResult.unknown("the host name wasn't looked up in time"));
+                        .isEqualTo(ProbeResult.unknown("host name resolution timed out"));
             }
             answers.release(5);
             assertThat(found(slow, instance(tcp, "quick", port))).isEqualTo(ProbeResult.PASSED);
