@@ -128,7 +128,7 @@ final class StuckScenario implements Scenario {
     /** How many of the entries are a node's where all are members. */
     private static long owned(ProcessCluster cluster, ProcessNode owner, List<String> entries) {
         List<RingMember> members = cluster.nodes().stream()
-                .map(node -> new RingMember(node.id(), Optional.empty(), RingMember.WEIGHT_USUAL))
+                .map(node -> new RingMember(node.id(), Optional.empty(), RingMember.WEIGHT_DEFAULT))
                 .toList();
         Placement placement = new Placement(Ring.of(members), REPLICAS);
         return entries.stream()

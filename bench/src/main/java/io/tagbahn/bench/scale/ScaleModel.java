@@ -36,7 +36,7 @@ final class ScaleModel {
     static ScaleModel of(int nodes, int replicas) {
         return new ScaleModel(
                 Ring.of(IntStream.rangeClosed(1, nodes)
-                        .mapToObj(i -> new RingMember("node-" + i, Optional.empty(), RingMember.WEIGHT_USUAL))
+                        .mapToObj(i -> new RingMember("node-" + i, Optional.empty(), RingMember.WEIGHT_DEFAULT))
                         .toList()),
                 replicas);
     }

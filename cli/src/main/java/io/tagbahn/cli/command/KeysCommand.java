@@ -154,7 +154,7 @@ public final class KeysCommand implements Callable<Integer> {
     }
 
     private void printPaths(KeyFolder keys) throws IOException {
-        for (Path each : keys.handedOut()) {
+        for (Path each : keys.nodeFolders()) {
             environment.out().line(each.toString());
         }
     }

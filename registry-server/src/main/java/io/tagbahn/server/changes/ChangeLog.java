@@ -21,12 +21,12 @@ final class ChangeLog {
     /** How long changes are recorded after the last read; several times the longest wait of a reader. */
     static final long READ_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private static final int ROOM_FIRST = 256;
+    private static final int INITIAL_CAPACITY = 256;
     /** Memory per change besides its characters: references and string headers. */
     private static final int ENTRY_BYTES = 64;
 
     private final long epoch;
-    private final Retention keeping;
+    private final Retention retention;
     private final LongSupplier ticker;
     /** The ring buffer; change {@code n} is at index {@code n} modulo the length. */
     private String[] entries = {};
@@ -43,7 +43,7 @@ final class ChangeLog {
 
     ChangeLog(long epoch, Retention keeping, LongSupplier ticker) {
         this.epoch = epoch;
-        this.keeping = keeping;
+        this.retention = keeping;
         this.ticker = ticker;
     }
 
@@ -65,7 +65,7 @@ final class ChangeLog {
     }
 
     private void append(String entry, LoggedChange.Kind kind) {
-        if (next - oldest == keeping.changesMax()) {
+        if (next - oldest == retention.changesMax()) {
             dropOldest();
         } else if (next - oldest == entries.length) {
             grow();
@@ -75,7 +75,7 @@ final class ChangeLog {
         kinds[at] = kind;
         bytes += bytesOf(entry);
         next++;
-        while (bytes > keeping.bytesMax() && next - oldest > 1) {
+        while (bytes > retention.bytesMax() && next - oldest > 1) {
             dropOldest();
         }
     }
@@ -88,7 +88,7 @@ final class ChangeLog {
     }
 
     private void grow() {
-        int length = Math.min(keeping.changesMax(), Math.max(ROOM_FIRST, 2 * entries.length));
+        int length = Math.min(retention.changesMax(), Math.max(INITIAL_CAPACITY, 2 * entries.length));
         String[] more = new String[length];
         Arrays.fill(more, "");
         LoggedChange.Kind[] moreKinds = new LoggedChange.Kind[length];
@@ -130,7 +130,7 @@ final class ChangeLog {
         int count = (int) Math.min(limit, next - position.next());
         List<LoggedChange> changes = new ArrayList<>(count);
         long chars = 0;
-        for (int i = 0; i < count && chars < keeping.readCharsMax(); i++) {
+        for (int i = 0; i < count && chars < retention.readCharsMax(); i++) {
             int at = (int) ((position.next() + i) % entries.length);
             changes.add(new LoggedChange(entries[at], kinds[at]));
             chars += entries[at].length();

@@ -11,7 +11,7 @@ package io.tagbahn.server.changes;
 public record Retention(int changesMax, long bytesMax, int readCharsMax) {
 
     /** Response bytes budgeted per character, enough for its longest encoding and for the fields around the entries. */
-    private static final int ANSWER_BYTES_PER_CHAR = 8;
+    private static final int RESPONSE_BYTES_PER_CHAR = 8;
 
     public Retention {
         atLeastOne("changesMax", changesMax);
@@ -21,7 +21,7 @@ public record Retention(int changesMax, long bytesMax, int readCharsMax) {
 
     /** Creates limits for responses of at most {@code answerBytesMax} bytes. */
     public static Retention of(int changesMax, long bytesMax, int answerBytesMax) {
-        return new Retention(changesMax, bytesMax, Math.max(1, answerBytesMax / ANSWER_BYTES_PER_CHAR));
+        return new Retention(changesMax, bytesMax, Math.max(1, answerBytesMax / RESPONSE_BYTES_PER_CHAR));
     }
 
     private static void atLeastOne(String name, long value) {

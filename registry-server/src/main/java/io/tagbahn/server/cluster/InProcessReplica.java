@@ -85,7 +85,7 @@ final class InProcessReplica implements Replica {
         if (decision instanceof WriteRequest.Registration registration) {
             return replica.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
                 RegisterResult granted = store.register(registration.command(), now);
-                return decided(granted.generation(), store.held(decision.id(), now), granted.removed());
+                return decided(granted.generation(), store.snapshot(decision.id(), now), granted.removed());
             });
         } else if (decision instanceof WriteRequest.Deregistration deregistration) {
             return replica.write(decision.id(), 0, deadlineNanos, (store, now) -> {
@@ -121,7 +121,7 @@ final class InProcessReplica implements Replica {
         return replica.write(deadlineNanos, (store, now) -> {
             List<Long> left = new ArrayList<>(leases.size());
             for (LeaseRef lease : leases) {
-                left.add(store.held(lease.instanceId(), now)
+                left.add(store.snapshot(lease.instanceId(), now)
                         .filter(held -> held.home() && held.generation() == lease.generation())
                         .map(InstanceSnapshot::leftMillis)
                         .orElse(LeaseTtlResponse.UNKNOWN));
@@ -216,7 +216,7 @@ final class InProcessReplica implements Replica {
         }
         ReplicaStatus node = state.node();
         Digests digests = state.view().digests();
-        ExpectedCopies shares = digests.shares();
+        ExpectedCopies shares = digests.copies();
         List<Integer> different = new ArrayList<>();
         List<InstanceDigest> holdings = new ArrayList<>();
         long[] bytes = new long[1];
@@ -225,15 +225,15 @@ final class InProcessReplica implements Replica {
                     List<InstanceDigest> here = new ArrayList<>();
                     digests.refresh(store, bucket, now);
                     long sum = digests.actual(asker, rank, bucket);
-                    for (Tombstone gone : store.gone(bucket, now)) {
+                    for (Tombstone gone : store.tombstones(bucket, now)) {
                         if (!gone.ended() && shares.isHome(asker, rank, gone.id()) && shares.isHome(id, gone.id())) {
-                            InstanceDigest holding = ExpectedCopies.holding(gone);
+                            InstanceDigest holding = ExpectedCopies.digest(gone);
                             here.add(holding);
                             sum += ExpectedCopies.inBucket(holding);
                         }
                     }
                     if (sum != buckets[bucket] && holdings.size() < HOLDINGS_MAX && bytes[0] < copyBytesMax) {
-                        here.addAll(digests.actualHoldings(asker, rank, bucket));
+                        here.addAll(digests.actualInstances(asker, rank, bucket));
                         different.add(bucket);
                         holdings.addAll(here);
                         here.forEach(holding -> bytes[0] += BatchLimits.bytesOf(holding));

@@ -52,12 +52,12 @@ public final class Gossip implements Membership {
     private final Roster roster;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
-    private final ScheduledThreadPoolExecutor news;
+    private final ScheduledThreadPoolExecutor notifier;
     private final MachineDriver driver;
     private final String id;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final List<Runnable> doubters = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean newsWaiting = new AtomicBoolean();
+    private final List<Runnable> deathListeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean notificationPending = new AtomicBoolean();
     private final AtomicInteger accepts = new AtomicInteger();
     private boolean stopped;
 
@@ -76,7 +76,7 @@ public final class Gossip implements Membership {
         this.group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("gossip", true), NioIoHandler.newFactory());
         this.loop = group.next();
-        this.news = new ScheduledThreadPoolExecutor(1, Threads.daemon("gossip-news"));
+        this.notifier = new ScheduledThreadPoolExecutor(1, Threads.daemon("gossip-news"));
         NodeRecord record = new NodeRecord(
                 self.id(),
                 self.peerAddress(),
@@ -87,7 +87,17 @@ public final class Gossip implements Membership {
                 Roster.metadata(self.stage()));
         try {
             this.driver = new MachineDriver(
-                    terms, seal, record, memory, streams, seeds, new Heard(evicted), loop, news, ticker, random);
+                    terms,
+                    seal,
+                    record,
+                    memory,
+                    streams,
+                    seeds,
+                    new DriverListener(evicted),
+                    loop,
+                    notifier,
+                    ticker,
+                    random);
         } catch (RuntimeException e) {
             endThreads();
             throw e;
@@ -118,23 +128,23 @@ public final class Gossip implements Membership {
     }
 
     /** Forwards the driver's events to the listeners. */
-    private final class Heard implements MachineDriver.Listener {
+    private final class DriverListener implements MachineDriver.Listener {
 
         private final Runnable evicted;
 
-        Heard(Runnable evicted) {
+        DriverListener(Runnable evicted) {
             this.evicted = evicted;
         }
 
         @Override
         public void changed(List<io.tagbahn.server.swim.MemberView> members) {
-            roster.see(members);
-            tell();
+            roster.update(members);
+            notifyListeners();
         }
 
         @Override
         public void takenForDead() {
-            later(() -> doubters.forEach(Runnable::run));
+            later(() -> deathListeners.forEach(Runnable::run));
         }
 
         @Override
@@ -144,10 +154,10 @@ public final class Gossip implements Membership {
         }
     }
 
-    private void tell() {
-        if (newsWaiting.compareAndSet(false, true)) {
+    private void notifyListeners() {
+        if (notificationPending.compareAndSet(false, true)) {
             later(() -> {
-                newsWaiting.set(false);
+                notificationPending.set(false);
                 listeners.forEach(Runnable::run);
             });
         }
@@ -155,7 +165,7 @@ public final class Gossip implements Membership {
 
     private void later(Runnable task) {
         try {
-            news.execute(() -> {
+            notifier.execute(() -> {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
@@ -237,13 +247,13 @@ public final class Gossip implements Membership {
 
     @Override
     public void onTakenForDead(Runnable listener) {
-        doubters.add(listener);
+        deathListeners.add(listener);
     }
 
     @Override
     public void announce(NodeStage stage) {
         roster.announce(stage);
-        tell();
+        notifyListeners();
         try {
             loop.execute(() -> driver.announce(Roster.metadata(stage)));
         } catch (RejectedExecutionException e) {
@@ -291,7 +301,7 @@ public final class Gossip implements Membership {
     }
 
     private void endThreads() {
-        news.shutdownNow();
+        notifier.shutdownNow();
         try {
             group.shutdownGracefully(0, MembershipConfig.STOP_MAX.toMillis() / 2, TimeUnit.MILLISECONDS)
                     .await(MembershipConfig.STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);

@@ -30,11 +30,11 @@ final class HostAddresses {
 
     private static final Logger log = LoggerFactory.getLogger(HostAddresses.class);
 
-    private final Map<String, Found> byName = new HashMap<>();
+    private final Map<String, Resolved> byName = new HashMap<>();
     private final Executor lookups;
     private final Executor owner;
 
-    private record Found(@Nullable InetAddress address, long askedNanos) {}
+    private record Resolved(@Nullable InetAddress address, long askedNanos) {}
 
     /**
      * Creates an empty cache.
@@ -53,12 +53,12 @@ final class HostAddresses {
             return Optional.of(new InetSocketAddress(literal.get(), to.port()));
         }
         String name = to.host().toString();
-        Found found = byName.get(name);
+        Resolved found = byName.get(name);
         if (found == null || nowNanos - found.askedNanos() > FRESH_NANOS) {
             if (byName.size() >= NAMES_MAX) {
                 byName.clear();
             }
-            byName.put(name, new Found(found == null ? null : found.address(), nowNanos));
+            byName.put(name, new Resolved(found == null ? null : found.address(), nowNanos));
             lookups.execute(() -> lookUp(name));
         }
         InetAddress address = found == null ? null : found.address();
@@ -68,7 +68,8 @@ final class HostAddresses {
     private void lookUp(String name) {
         try {
             InetAddress address = InetAddress.getByName(name);
-            owner.execute(() -> byName.computeIfPresent(name, (same, found) -> new Found(address, found.askedNanos())));
+            owner.execute(
+                    () -> byName.computeIfPresent(name, (same, found) -> new Resolved(address, found.askedNanos())));
         } catch (UnknownHostException e) {
             log.debug("cannot resolve {}", name);
         }

@@ -46,15 +46,15 @@ final class MachineDriver {
     private final SwimMachine machine;
     private final String id;
     private final HostPort address;
-    private final MembershipStore memory;
+    private final MembershipStore store;
     private final Streams streams;
     private final SeedLookup seeds;
     private final Listener listener;
     private final EventLoop loop;
-    private final Executor besides;
+    private final Executor background;
     private final LongSupplier ticker;
     private final DatagramPort port;
-    private final PacketCipher seal;
+    private final PacketCipher cipher;
     private final HostAddresses addresses;
     private final Map<Long, HostPort> open = new HashMap<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -64,8 +64,8 @@ final class MachineDriver {
     private long tickAtNanos;
     private boolean lookingUpSeeds;
     private boolean evicted;
-    private boolean peersKept;
-    private long keptIncarnation;
+    private boolean peersPersisted;
+    private long persistedIncarnation;
 
     /** Incarnations reserved per disk write, so that most refutations need none. */
     private static final long INCARNATIONS_AHEAD = 16;
@@ -82,15 +82,15 @@ final class MachineDriver {
             Executor besides,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.seal = seal;
+        this.cipher = seal;
         this.id = record.id();
         this.address = record.gossip();
-        this.memory = memory;
+        this.store = memory;
         this.streams = streams;
         this.seeds = seeds;
         this.listener = listener;
         this.loop = loop;
-        this.besides = besides;
+        this.background = besides;
         this.ticker = ticker;
         this.addresses = new HostAddresses(besides, loop);
         this.machine = new SwimMachine(
@@ -105,7 +105,7 @@ final class MachineDriver {
     }
 
     void start() {
-        loop.execute(() -> carryOut(machine.start(ticker.getAsLong()), null));
+        loop.execute(() -> execute(machine.start(ticker.getAsLong()), null));
     }
 
     /** Completes when this node has joined a cluster, or fails with {@link DuplicateNodeId}. */
@@ -123,26 +123,26 @@ final class MachineDriver {
     }
 
     private void datagram(HostPort from, byte[] bytes) {
-        seal.open(bytes).ifPresent(packet -> carryOut(machine.datagram(from, packet, ticker.getAsLong()), null));
+        cipher.open(bytes).ifPresent(packet -> execute(machine.datagram(from, packet, ticker.getAsLong()), null));
     }
 
     void accept(HostPort from, byte[] message, CompletableFuture<byte[]> answer) {
-        carryOut(machine.accept(from, message, ticker.getAsLong()), answer);
+        execute(machine.accept(from, message, ticker.getAsLong()), answer);
         answer.complete(NOTHING);
     }
 
     void announce(Map<String, String> metadata) {
-        carryOut(machine.announce(metadata, ticker.getAsLong()), null);
-        tell();
+        execute(machine.announce(metadata, ticker.getAsLong()), null);
+        publishMembers();
     }
 
     /** Probes a member immediately after its connection was lost. */
     void lost(String member) {
-        carryOut(machine.linkLost(member, ticker.getAsLong()), null);
+        execute(machine.linkLost(member, ticker.getAsLong()), null);
     }
 
     void leave() {
-        carryOut(machine.leaveCluster(ticker.getAsLong()), null);
+        execute(machine.leaveCluster(ticker.getAsLong()), null);
         if (evicted) {
             left.complete(null); // an evicted node has no leave to announce
         }
@@ -158,7 +158,7 @@ final class MachineDriver {
 
     private void tick() {
         tick = null;
-        carryOut(machine.tick(ticker.getAsLong()), null);
+        execute(machine.tick(ticker.getAsLong()), null);
     }
 
     private void scheduleTick() {
@@ -179,29 +179,31 @@ final class MachineDriver {
         }
     }
 
-    private void carryOut(List<Effect> effects, @Nullable CompletableFuture<byte[]> answer) {
+    private void execute(List<Effect> effects, @Nullable CompletableFuture<byte[]> answer) {
         boolean changed = false;
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send send) {
-                addresses.of(send.to(), ticker.getAsLong()).ifPresent(to -> port.send(to, seal.seal(send.datagram())));
+                addresses
+                        .of(send.to(), ticker.getAsLong())
+                        .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
             } else if (effect instanceof Effect.Reply reply && answer != null) {
                 answer.complete(reply.message());
             } else if (effect instanceof Effect.Changed || effect instanceof Effect.Forgotten) {
                 changed = true;
             } else {
-                changed |= carryOut(effect);
+                changed |= execute(effect);
             }
         }
         port.flush();
         if (changed) {
-            tell();
+            publishMembers();
         }
         scheduleTick();
     }
 
-    private void tell() {
+    private void publishMembers() {
         List<MemberView> members = machine.members();
-        if (!peersKept) {
+        if (!peersPersisted) {
             List<HostPort> others = members.stream()
                     .filter(member -> member.live() && !member.id().equals(id))
                     .map(member -> member.record().gossip())
@@ -209,31 +211,31 @@ final class MachineDriver {
             if (!others.isEmpty()) {
                 // The machine persists peers only periodically. A node that exits before then must also be able to
                 // rejoin.
-                peersKept = true;
-                besides.execute(() -> memory.keepPeers(others));
+                peersPersisted = true;
+                background.execute(() -> store.savePeers(others));
             }
         }
         listener.changed(members);
     }
 
     /** Executes one effect and returns whether the member list has changed. */
-    private boolean carryOut(Effect effect) {
+    private boolean execute(Effect effect) {
         if (effect instanceof Effect.OpenStream stream) {
             open(stream);
         } else if (effect instanceof Effect.PushStream push) {
             HostPort to = open.remove(push.stream());
             if (to != null) {
                 streams.exchange(to, push.message(), MembershipConfig.STREAM_TIMEOUT)
-                        .whenComplete((none, error) -> noteLost(to, error));
+                        .whenComplete((none, error) -> logPushFailure(to, error));
             }
         } else if (effect instanceof Effect.CloseStream close) {
             open.remove(close.stream());
         } else if (effect instanceof Effect.ResolveSeeds resolve) {
             findSeeds(resolve.seeds());
         } else if (effect instanceof Effect.PersistIncarnation persist) {
-            keep(persist.incarnation());
+            persistIncarnation(persist.incarnation());
         } else if (effect instanceof Effect.PersistPeers persist) {
-            besides.execute(() -> memory.keepPeers(persist.peers()));
+            background.execute(() -> store.savePeers(persist.peers()));
         } else if (effect instanceof Effect.Joined alone) {
             joined(alone.alone());
             return true;
@@ -261,15 +263,15 @@ final class MachineDriver {
                     id,
                     address,
                     alone ? "started a new cluster" : "joined a cluster of " + machine.liveMembers());
-            tell();
+            publishMembers();
             joined.complete(null);
         }
     }
 
-    private void keep(long incarnation) {
-        if (incarnation > keptIncarnation) {
-            keptIncarnation = incarnation + INCARNATIONS_AHEAD;
-            memory.keepIncarnation(keptIncarnation);
+    private void persistIncarnation(long incarnation) {
+        if (incarnation > persistedIncarnation) {
+            persistedIncarnation = incarnation + INCARNATIONS_AHEAD;
+            store.saveIncarnation(persistedIncarnation);
         }
     }
 
@@ -296,14 +298,14 @@ final class MachineDriver {
         if (error != null || reply == null || reply.length == 0) {
             failed(stream, isRefusal(error) ? StreamFailure.REFUSED : StreamFailure.OTHER);
         } else {
-            carryOut(machine.answered(stream, reply, ticker.getAsLong()), null);
+            execute(machine.answered(stream, reply, ticker.getAsLong()), null);
             open.remove(stream);
         }
     }
 
     private void failed(long stream, StreamFailure why) {
         open.remove(stream);
-        carryOut(machine.failed(stream, why, ticker.getAsLong()), null);
+        execute(machine.failed(stream, why, ticker.getAsLong()), null);
     }
 
     /** Matches the exact class, because a connect timeout is a subclass of {@link ConnectException}. */
@@ -316,7 +318,7 @@ final class MachineDriver {
         return false;
     }
 
-    private static void noteLost(HostPort to, @Nullable Throwable error) {
+    private static void logPushFailure(HostPort to, @Nullable Throwable error) {
         if (error != null) {
             log.debug("cannot push membership state to {}: {}", to, error.toString());
         }
@@ -331,7 +333,7 @@ final class MachineDriver {
             try {
                 loop.execute(() -> {
                     lookingUpSeeds = false;
-                    carryOut(machine.seedsResolved(error == null ? found : List.of(), ticker.getAsLong()), null);
+                    execute(machine.seedsResolved(error == null ? found : List.of(), ticker.getAsLong()), null);
                 });
             } catch (RejectedExecutionException e) {
                 log.debug("gossip has stopped; dropping resolved seeds");

@@ -11,10 +11,10 @@ public interface MembershipStore {
     long incarnation();
 
     /** Persists the incarnation and returns once it is written. */
-    void keepIncarnation(long incarnation);
+    void saveIncarnation(long incarnation);
 
     /** Returns the last known gossip addresses of other members. */
     List<HostPort> peers();
 
-    void keepPeers(List<HostPort> peers);
+    void savePeers(List<HostPort> peers);
 }

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 public final class Roster {
 
     private static final String STAGE = "stage";
-    private static final Map<String, NodeStage> STAGES =
-            Arrays.stream(NodeStage.values()).collect(Collectors.toUnmodifiableMap(Roster::word, Function.identity()));
+    private static final Map<String, NodeStage> STAGES = Arrays.stream(NodeStage.values())
+            .collect(Collectors.toUnmodifiableMap(Roster::encode, Function.identity()));
 
     private final ClusterMember self;
     private List<ClusterMember> members;
@@ -29,13 +29,13 @@ public final class Roster {
         this.members = List.of(self);
     }
 
-    private static String word(NodeStage stage) {
+    private static String encode(NodeStage stage) {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
     /** Encodes a stage as gossip metadata. */
     public static Map<String, String> metadata(NodeStage stage) {
-        return Map.of(STAGE, word(stage));
+        return Map.of(STAGE, encode(stage));
     }
 
     public synchronized List<ClusterMember> members() {
@@ -49,7 +49,7 @@ public final class Roster {
                 .toList();
     }
 
-    public synchronized void see(List<MemberView> views) {
+    public synchronized void update(List<MemberView> views) {
         List<ClusterMember> seen = new ArrayList<>(views.size());
         for (MemberView view : views) {
             boolean me = view.id().equals(self.id());

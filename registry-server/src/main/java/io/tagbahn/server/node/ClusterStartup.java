@@ -272,7 +272,7 @@ record ClusterStartup(
                 advertised,
                 peerAddress,
                 basis.config().locality(),
-                RingMember.WEIGHT_USUAL,
+                RingMember.WEIGHT_DEFAULT,
                 NodeStage.JOINING,
                 MemberState.ALIVE,
                 1);

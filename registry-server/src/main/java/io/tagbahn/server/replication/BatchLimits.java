@@ -21,7 +21,7 @@ public final class BatchLimits {
     private static final long VERDICT_BYTES = 28;
 
     /** Numbers and field headers of an instance digest. */
-    private static final long HOLDING_BYTES = 48;
+    private static final long DIGEST_BYTES = 48;
 
     /** The length prefix of a string. */
     private static final long TEXT_BYTES = 5;
@@ -69,7 +69,7 @@ public final class BatchLimits {
 
     /** Returns an upper bound on the encoded size of an instance digest. */
     public static long bytesOf(InstanceDigest holding) {
-        return HOLDING_BYTES + Utf8.length(holding.id().value());
+        return DIGEST_BYTES + Utf8.length(holding.id().value());
     }
 
     /** Returns the longest prefix that fits into one message; at least one element unless the list is empty. */

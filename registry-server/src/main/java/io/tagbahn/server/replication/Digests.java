@@ -30,7 +30,7 @@ public final class Digests {
     private static final long[] NO_HASHES = {};
 
     private final String self;
-    private final ExpectedCopies shares;
+    private final ExpectedCopies copies;
     private final long[] versions = new long[Buckets.COUNT];
     private final int[] misplaced = new int[Buckets.COUNT];
     /** Indexed by bucket. */
@@ -76,12 +76,12 @@ public final class Digests {
     /** Creates the digests of an empty store. */
     public Digests(String self, ExpectedCopies shares) {
         this.self = self;
-        this.shares = shares;
+        this.copies = shares;
     }
 
     /** Returns the placement on which the digests are based. */
-    public ExpectedCopies shares() {
-        return shares;
+    public ExpectedCopies copies() {
+        return copies;
     }
 
     /** Updates the digests of a bucket from the store. */
@@ -96,14 +96,14 @@ public final class Digests {
                 if (before != null) {
                     count(id, before, -1);
                 }
-                Counted present = counted(store.held(id, now).orElseThrow(), version);
+                Counted present = counted(store.snapshot(id, now).orElseThrow(), version);
                 instances.put(id, present);
                 count(id, present, 1);
             }
         });
         if (instances.size() > store.instanceCount(bucket)) {
             for (InstanceId id : List.copyOf(instances.keySet())) {
-                if (!store.holds(id)) {
+                if (!store.contains(id)) {
                     count(id, Objects.requireNonNull(instances.remove(id)), -1);
                 }
             }
@@ -112,13 +112,13 @@ public final class Digests {
     }
 
     private Counted counted(InstanceSnapshot held, long version) {
-        Optional<InstanceDigest> own = shares.actual(self, held);
+        Optional<InstanceDigest> own = copies.actual(self, held);
         Map<String, InstanceDigest> ofNodes =
-                held.home() && shares.isHome(self, held.id()) ? shares.expected(held) : Map.of();
+                held.home() && copies.isHome(self, held.id()) ? copies.expected(held) : Map.of();
         return new Counted(
                 version,
                 held.generation(),
-                shares.isInPlace(self, held),
+                copies.isInPlace(self, held),
                 own.map(InstanceDigest::kind).orElse(null),
                 own.map(InstanceDigest::hash).orElse(0L),
                 ofNodes.isEmpty() ? NO_NODES : ofNodes.keySet().toArray(String[]::new),
@@ -132,7 +132,7 @@ public final class Digests {
     /** Adds an instance to its bucket's digests if {@code sign} is 1, or subtracts it if {@code sign} is -1. */
     private void count(InstanceId id, Counted instance, int sign) {
         int bucket = Buckets.of(id);
-        List<String> homes = shares.homes(id);
+        List<String> homes = copies.homes(id);
         instance.actual(id).map(ExpectedCopies::inBucket).ifPresent(hash -> {
             for (int rank = 0; rank < homes.size(); rank++) {
                 add(actual, new Ranked(homes.get(rank), rank), bucket, sign * hash);
@@ -146,22 +146,22 @@ public final class Digests {
     }
 
     /** Returns the instance digests that make up {@link #expected(String, int, int)}. */
-    public List<InstanceDigest> expectedHoldings(String node, int rank, int bucket) {
+    public List<InstanceDigest> expectedInstances(String node, int rank, int bucket) {
         List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
             int place = Arrays.asList(instance.nodes()).indexOf(node);
-            if (place >= 0 && shares.isHome(self, rank, id)) {
-                holdings.add(instance.expected(id, place, shares.homes(id)));
+            if (place >= 0 && copies.isHome(self, rank, id)) {
+                holdings.add(instance.expected(id, place, copies.homes(id)));
             }
         });
         return holdings;
     }
 
     /** Returns the instance digests that make up {@link #actual(String, int, int)}. */
-    public List<InstanceDigest> actualHoldings(String home, int rank, int bucket) {
+    public List<InstanceDigest> actualInstances(String home, int rank, int bucket) {
         List<InstanceDigest> holdings = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
-            if (shares.isHome(home, rank, id)) {
+            if (copies.isHome(home, rank, id)) {
                 instance.actual(id).ifPresent(holdings::add);
             }
         });

@@ -41,7 +41,12 @@ public final class ExpectedCopies {
         return entries.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Change.PostedCopy(
-                        held.instance(), entries, held.generation(), held.word(), held.origin(), held.verdict()));
+                        held.instance(),
+                        entries,
+                        held.generation(),
+                        held.statusOverride(),
+                        held.origin(),
+                        held.verdict()));
     }
 
     /** Returns the change that makes a node store exactly its part of a record. */
@@ -53,7 +58,7 @@ public final class ExpectedCopies {
                 record.instance(),
                 ownedBy(node, record.entries()),
                 record.generation(),
-                record.word(),
+                record.statusOverride(),
                 record.origin(),
                 record.verdict());
     }
@@ -66,7 +71,7 @@ public final class ExpectedCopies {
                 held.generation(),
                 held.leaseMillis(),
                 held.leftMillis(),
-                held.word(),
+                held.statusOverride(),
                 held.origin(),
                 held.verdict());
     }
@@ -94,7 +99,7 @@ public final class ExpectedCopies {
         }
         Map<String, InstanceDigest> expected = new LinkedHashMap<>();
         for (Map.Entry<String, Long> posted : sums.entrySet()) {
-            expected.put(posted.getKey(), holding(record, homes.contains(posted.getKey()), all, posted.getValue()));
+            expected.put(posted.getKey(), digest(record, homes.contains(posted.getKey()), all, posted.getValue()));
         }
         return expected;
     }
@@ -111,13 +116,13 @@ public final class ExpectedCopies {
         }
         long postedSum = sum(posted);
         long entriesSum = !home || posted.equals(held.entries()) ? postedSum : sum(held.entries());
-        return Optional.of(holding(held, home, entriesSum, postedSum));
+        return Optional.of(digest(held, home, entriesSum, postedSum));
     }
 
-    private static InstanceDigest holding(InstanceSnapshot held, boolean home, long entriesSum, long postedSum) {
+    private static InstanceDigest digest(InstanceSnapshot held, boolean home, long entriesSum, long postedSum) {
         long hash = ContentHash.mixed(held.generation(), ContentHash.of(held.instance()));
         hash = ContentHash.mixed(hash, held.origin());
-        hash = ContentHash.mixed(hash, held.word().version());
+        hash = ContentHash.mixed(hash, held.statusOverride().version());
         if (held.verdict().version() > 0) {
             hash = ContentHash.mixed(
                     hash, held.verdict().version() * 2 + (held.verdict().failing() ? 1 : 0));
@@ -136,7 +141,7 @@ public final class ExpectedCopies {
     }
 
     /** Returns the digest of a tombstone. It excludes the remaining lifetime, which differs between nodes. */
-    public static InstanceDigest holding(Tombstone tombstone) {
+    public static InstanceDigest digest(Tombstone tombstone) {
         return new InstanceDigest(
                 tombstone.id(), tombstone.generation(), InstanceDigest.Kind.TOMBSTONE, tombstone.generation());
     }

@@ -26,7 +26,7 @@ public final class Hints {
 
     private final int perNodeMax;
     private final long entriesPerNodeMax;
-    private final long keptNanos;
+    private final long ttlNanos;
     private final Map<String, NodeHints> byNode = new LinkedHashMap<>();
 
     private record Hint(Change change, long sinceNanos) {}
@@ -43,7 +43,7 @@ public final class Hints {
         }
         this.perNodeMax = perNodeMax;
         this.entriesPerNodeMax = (long) perNodeMax * ENTRIES_PER_HINT;
-        this.keptNanos = keptNanos;
+        this.ttlNanos = keptNanos;
     }
 
     /** The hints for one node, oldest first. */
@@ -79,7 +79,7 @@ public final class Hints {
     public synchronized void add(String node, Change change, long nowNanos) {
         NodeHints of = byNode.computeIfAbsent(node, unused -> new NodeHints());
         Hint known = of.remove(change.id());
-        of.put(known != null && stands(known.change(), change) ? known : new Hint(change, nowNanos));
+        of.put(known != null && supersedes(known.change(), change) ? known : new Hint(change, nowNanos));
         while (of.hints.size() > perNodeMax || (of.entries > entriesPerNodeMax && of.hints.size() > 1)) {
             of.removeOldest();
         }
@@ -89,7 +89,7 @@ public final class Hints {
      * Returns whether the queued change supersedes the new one. Sends can fail in a different order than their writes
      * were applied.
      */
-    private static boolean stands(Change known, Change coming) {
+    private static boolean supersedes(Change known, Change coming) {
         if (known.generation() != coming.generation()) {
             return known.generation() > coming.generation();
         }
@@ -144,7 +144,7 @@ public final class Hints {
             }
             Hint hint = of.removeOldest();
             long waitedNanos = nowNanos - hint.sinceNanos();
-            if (waitedNanos <= keptNanos) {
+            if (waitedNanos <= ttlNanos) {
                 taken.add(
                         hint.change() instanceof Change.RecordCopy copy
                                 ? copy.after(waitedNanos / NANOS_PER_MILLI)

@@ -13,14 +13,14 @@ import java.util.Map;
  *
  * @param send instances to send to the node
  * @param fetch instances for which the node may have newer data
- * @param doubted the node's copies of instances that their first home does not know
+ * @param unconfirmed the node's copies of instances that their first home does not know
  */
-public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<InstanceDigest> doubted) {
+public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<InstanceDigest> unconfirmed) {
 
     public RepairPlan {
         send = List.copyOf(send);
         fetch = List.copyOf(fetch);
-        doubted = List.copyOf(doubted);
+        unconfirmed = List.copyOf(unconfirmed);
     }
 
     /**

@@ -189,7 +189,7 @@ public final class Placement {
         int[] gains = new int[owned.length];
         Arrays.fill(gains, Integer.MAX_VALUE);
         while (!missing.isEmpty()) {
-            int best = mostGaining(owned, missing, gains, usable, preferred);
+            int best = bestCandidate(owned, missing, gains, usable, preferred);
             if (best < 0) {
                 break;
             }
@@ -203,7 +203,7 @@ public final class Placement {
     /**
      * Lazy greedy step: gains only shrink as the cover grows, so a member whose last gain is below the best is skipped.
      */
-    private int mostGaining(BitSet[] owned, BitSet missing, int[] gains, Set<String> usable, Set<String> preferred) {
+    private int bestCandidate(BitSet[] owned, BitSet missing, int[] gains, Set<String> usable, Set<String> preferred) {
         int best = -1;
         for (int i = 0; i < owned.length; i++) {
             String id = ring.memberAt(i).id();

@@ -28,13 +28,13 @@ public final class Ring {
      * Points of a member with the default weight. Shares deviate by about 1/sqrt(points): 4.4% here, for 6 MB at 1,000
      * members. Twice the points would gain only 1.3 percentage points.
      */
-    public static final int POINTS_USUAL = 512;
+    public static final int POINTS_DEFAULT = 512;
 
     private static final Comparator<RingMember> BY_ID = Comparator.comparing(RingMember::id);
     private static final long KEY_SEED = 0;
     private static final long MEMBER_SEED = 1;
 
-    private final int pointsUsual;
+    private final int basePoints;
     private final SortedMap<String, RingMember> byId;
 
     /** Sorted by id. */
@@ -48,7 +48,7 @@ public final class Ring {
     private volatile double @Nullable [] shares;
 
     private Ring(int pointsUsual, SortedMap<String, RingMember> byId, Points points) {
-        this.pointsUsual = pointsUsual;
+        this.basePoints = pointsUsual;
         this.byId = byId;
         this.members = byId.values().toArray(RingMember[]::new);
         this.points = points;
@@ -61,7 +61,7 @@ public final class Ring {
     }
 
     public static Ring empty() {
-        return empty(POINTS_USUAL);
+        return empty(POINTS_DEFAULT);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Ring {
 
     /** Returns the ring of these members. */
     public static Ring of(Collection<RingMember> members) {
-        return of(POINTS_USUAL, members);
+        return of(POINTS_DEFAULT, members);
     }
 
     /** Returns the ring of these members, with a custom number of points. */
@@ -94,7 +94,7 @@ public final class Ring {
             all.add(Points.of(byId.size(), entry.getValue()));
             // The weight must match the number of points, so that the member counts as unchanged when others are added
             // or removed.
-            int weight = entry.getValue().length * RingMember.WEIGHT_USUAL;
+            int weight = entry.getValue().length * RingMember.WEIGHT_DEFAULT;
             byId.put(entry.getKey(), new RingMember(entry.getKey(), Optional.empty(), weight));
         }
         return new Ring(1, byId, Points.merged(all));
@@ -158,7 +158,7 @@ public final class Ring {
                 fresh.add(Points.of(i, pointsOf(members[i].id(), count)));
             }
         }
-        return new Ring(old.pointsUsual, byId, old.points.kept(places, kept).with(Points.merged(fresh)));
+        return new Ring(old.basePoints, byId, old.points.kept(places, kept).with(Points.merged(fresh)));
     }
 
     private static long[] pointsOf(String id, int count) {
@@ -171,7 +171,7 @@ public final class Ring {
     }
 
     private int pointsOf(RingMember member) {
-        return (int) Math.max(1, Math.round((double) pointsUsual * member.weight() / RingMember.WEIGHT_USUAL));
+        return (int) Math.max(1, Math.round((double) basePoints * member.weight() / RingMember.WEIGHT_DEFAULT));
     }
 
     /** Returns the members, sorted by id. */
@@ -273,12 +273,12 @@ public final class Ring {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Ring ring && pointsUsual == ring.pointsUsual && byId.equals(ring.byId);
+        return other instanceof Ring ring && basePoints == ring.basePoints && byId.equals(ring.byId);
     }
 
     @Override
     public int hashCode() {
-        return 31 * pointsUsual + byId.hashCode();
+        return 31 * basePoints + byId.hashCode();
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record RingMember(String id, Optional<String> zone, int weight) {
 
-    public static final int WEIGHT_USUAL = 100;
+    public static final int WEIGHT_DEFAULT = 100;
     public static final int WEIGHT_MAX = 10_000;
 
     public RingMember {

@@ -48,7 +48,7 @@ public final class AesGcmPackets extends PacketCipher {
     private final Cipher opening;
     private final ReplayWindow window = new ReplayWindow();
     private final RateLimitedLog warning;
-    private long process;
+    private long noncePrefix;
     private long counter;
 
     /**
@@ -72,7 +72,7 @@ public final class AesGcmPackets extends PacketCipher {
         this.sealing = cipher();
         this.opening = cipher();
         this.warning = new RateLimitedLog(LoggerFactory.getLogger(AesGcmPackets.class), Duration.ofMinutes(1), ticker);
-        this.process = random.nextLong();
+        this.noncePrefix = random.nextLong();
         this.counter = counter;
     }
 
@@ -92,11 +92,11 @@ public final class AesGcmPackets extends PacketCipher {
     @Override
     public byte[] seal(byte[] packet) {
         if (counter > COUNTER_MAX) {
-            process = random.nextLong();
+            noncePrefix = random.nextLong();
             counter = 0;
         }
         byte[] sealed = new byte[packet.length + OVERHEAD_BYTES];
-        ByteBuffer.wrap(sealed).put(SEALED).putLong(process).putInt((int) counter);
+        ByteBuffer.wrap(sealed).put(SEALED).putLong(noncePrefix).putInt((int) counter);
         counter++;
         try {
             sealing.init(

@@ -30,7 +30,7 @@ public record CertifiedName(String cluster, Optional<String> node) {
     private static final int URI = 6;
 
     /** Returns whether a node with this id may use the certificate. */
-    public boolean suits(String id) {
+    public boolean matches(String id) {
         return node.isEmpty() || node.get().equals(id);
     }
 

@@ -43,7 +43,7 @@ public final class ClusterKeys implements AutoCloseable {
     private final LongAdder reloadsFailed = new LongAdder();
     private volatile NodeKeys keys;
     private String state;
-    private Instant expiryToldAt = Instant.MIN;
+    private Instant expiryWarnedAt = Instant.MIN;
 
     private ClusterKeys(Path directory, String cluster, String node, InstantSource clock) throws BadKeys {
         this.directory = directory;
@@ -52,7 +52,7 @@ public final class ClusterKeys implements AutoCloseable {
         this.clock = clock;
         this.state = state();
         this.keys = NodeKeys.read(directory, cluster, node);
-        tell("loaded");
+        logLoaded("loaded");
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.daemon("keys-watch"));
     }
 
@@ -76,7 +76,7 @@ public final class ClusterKeys implements AutoCloseable {
             try {
                 keys = NodeKeys.read(directory, cluster, node);
                 reloads.increment();
-                tell("reloaded");
+                logLoaded("reloaded");
             } catch (BadKeys | RuntimeException e) {
                 reloadsFailed.increment();
                 log.warn(
@@ -86,14 +86,14 @@ public final class ClusterKeys implements AutoCloseable {
             }
             state = now;
         }
-        noteExpiry();
+        warnOfExpiry();
     }
 
-    private void noteExpiry() {
+    private void warnOfExpiry() {
         Instant ends = keys.certificate().getNotAfter().toInstant();
         Instant now = clock.instant();
-        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryToldAt.plus(Duration.ofDays(1)))) {
-            expiryToldAt = now;
+        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
+            expiryWarnedAt = now;
             log.warn(
                     "the certificate of node {} expires at {}; run 'tagbahn keys rotate' before "
                             + "then, or nodes cannot open connections to each other",
@@ -106,7 +106,7 @@ public final class ClusterKeys implements AutoCloseable {
         return FileStamps.of(NodeKeys.FILES.stream().map(directory::resolve).toList());
     }
 
-    private void tell(String uses) {
+    private void logLoaded(String uses) {
         NodeKeys current = keys;
         log.info(
                 "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}",

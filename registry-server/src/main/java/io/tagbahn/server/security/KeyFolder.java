@@ -130,7 +130,7 @@ public final class KeyFolder {
     }
 
     /** Returns the directories to distribute. */
-    public List<Path> handedOut() throws IOException {
+    public List<Path> nodeFolders() throws IOException {
         List<Path> all = new ArrayList<>();
         if (Files.exists(folder.resolve(EVERY_NODE))) {
             all.add(folder.resolve(EVERY_NODE));
@@ -152,7 +152,7 @@ public final class KeyFolder {
             case ADDED -> Step.SWITCHED;
             case SWITCHED -> dropOld();
         };
-        for (Path target : handedOut()) {
+        for (Path target : nodeFolders()) {
             if (done == Step.SWITCHED) {
                 boolean every = target.equals(folder.resolve(EVERY_NODE));
                 certify(target, NEXT, every ? Optional.empty() : Optional.of(String.valueOf(target.getFileName())));

@@ -69,7 +69,7 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
         if (!name.cluster().equals(cluster)) {
             throw new BadKeys(file, "is for cluster '" + name.cluster() + "', but cluster.name is '" + cluster + "'");
         }
-        if (!name.suits(node)) {
+        if (!name.matches(node)) {
             throw new BadKeys(file, "is for node " + name.node().orElse("") + ", but this node is " + node);
         }
         try {

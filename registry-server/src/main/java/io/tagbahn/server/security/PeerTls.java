@@ -66,7 +66,7 @@ final class PeerTls implements TlsProvider {
         if (!name.cluster().equals(cluster)) {
             throw new SSLPeerUnverifiedException("the certificate " + name + " is not for cluster " + cluster);
         }
-        if (expected.isPresent() && !name.suits(expected.get())) {
+        if (expected.isPresent() && !name.matches(expected.get())) {
             throw new SSLPeerUnverifiedException(
                     "the certificate " + name + " is not for the expected node " + expected.get());
         }

@@ -44,19 +44,19 @@ public final class ReloadingTls implements TlsProvider {
 
     private final TlsFiles files;
     private final InstantSource clock;
-    private volatile Held held;
+    private volatile Loaded loaded;
     private String stamps;
-    private Instant expiryToldAt = Instant.MIN;
+    private Instant expiryWarnedAt = Instant.MIN;
     private volatile long reloads;
 
-    private record Held(SSLContext context, SSLContext seeking, X509Certificate certificate) {}
+    private record Loaded(SSLContext context, SSLContext seeking, X509Certificate certificate) {}
 
     private ReloadingTls(TlsFiles files, InstantSource clock) throws BadKeys {
         this.files = files;
         this.clock = clock;
         this.stamps = FileStamps.of(files.all());
-        this.held = read();
-        tell("loaded");
+        this.loaded = read();
+        logLoaded("loaded");
     }
 
     /**
@@ -68,7 +68,7 @@ public final class ReloadingTls implements TlsProvider {
         return new ReloadingTls(files, clock);
     }
 
-    private Held read() throws BadKeys {
+    private Loaded read() throws BadKeys {
         try {
             return readAll();
         } catch (BadPem e) {
@@ -76,7 +76,7 @@ public final class ReloadingTls implements TlsProvider {
         }
     }
 
-    private Held readAll() throws BadKeys, BadPem {
+    private Loaded readAll() throws BadKeys, BadPem {
         Path file = files.certificate();
         List<X509Certificate> chain = Pem.certificates(file, REMEDY);
         try {
@@ -95,7 +95,7 @@ public final class ReloadingTls implements TlsProvider {
             KeyManager[] own = Pem.keyManagers(key, chain);
             context.init(own, trust, new SecureRandom());
             Pem.forgetSessions(context);
-            return new Held(context, SeedTls.context(own), chain.get(0));
+            return new Loaded(context, SeedTls.context(own), chain.get(0));
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(file, e);
         }
@@ -107,23 +107,23 @@ public final class ReloadingTls implements TlsProvider {
         if (!now.equals(stamps)) {
             stamps = now;
             try {
-                held = read();
+                loaded = read();
                 reloads++;
-                tell("reloaded");
+                logLoaded("reloaded");
             } catch (BadKeys | RuntimeException e) {
                 log.warn(
                         "cannot reload the TLS certificate; keeping the current one: {}",
                         String.valueOf(e.getMessage()));
             }
         }
-        noteExpiry();
+        warnOfExpiry();
     }
 
-    private void noteExpiry() {
-        Instant ends = held.certificate().getNotAfter().toInstant();
+    private void warnOfExpiry() {
+        Instant ends = loaded.certificate().getNotAfter().toInstant();
         Instant now = clock.instant();
-        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryToldAt.plus(Duration.ofDays(1)))) {
-            expiryToldAt = now;
+        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
+            expiryWarnedAt = now;
             log.warn(
                     "the certificate in {} expires at {}; replace the file, and the node will reload it",
                     files.certificate(),
@@ -131,8 +131,8 @@ public final class ReloadingTls implements TlsProvider {
         }
     }
 
-    private void tell(String what) {
-        X509Certificate certificate = held.certificate();
+    private void logLoaded(String what) {
+        X509Certificate certificate = loaded.certificate();
         log.info(
                 "{} the TLS certificate of {} from {}, valid until {}",
                 what,
@@ -143,7 +143,7 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Returns when the current certificate expires. */
     public Instant expiresAt() {
-        return held.certificate().getNotAfter().toInstant();
+        return loaded.certificate().getNotAfter().toInstant();
     }
 
     /** Returns the number of successful reloads. */
@@ -154,7 +154,7 @@ public final class ReloadingTls implements TlsProvider {
     /** Creates the engine for a new client connection with the current certificate. Cheap enough for an event loop. */
     @Override
     public SSLEngine newEngine() {
-        SSLEngine engine = held.context().createSSLEngine();
+        SSLEngine engine = loaded.context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
@@ -179,6 +179,6 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
     public TlsProvider seeking() {
-        return SeedTls.of(() -> held.seeking());
+        return SeedTls.of(() -> loaded.seeking());
     }
 }

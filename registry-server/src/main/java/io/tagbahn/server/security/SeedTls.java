@@ -61,7 +61,7 @@ public final class SeedTls implements TlsProvider {
      */
     static SSLContext context(KeyManager @Nullable [] own) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(own, new TrustManager[] {new Believing()}, new SecureRandom());
+        context.init(own, new TrustManager[] {new TrustAnyServer()}, new SecureRandom());
         return context;
     }
 
@@ -78,7 +78,7 @@ public final class SeedTls implements TlsProvider {
     }
 
     /** Must be an extended trust manager: the JDK wraps any other kind and adds checks of its own. */
-    private static final class Believing extends X509ExtendedTrustManager {
+    private static final class TrustAnyServer extends X509ExtendedTrustManager {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {

@@ -13,7 +13,7 @@ final class CheckedInstances {
     private long version;
 
     /** Updates the set; call after any change that may affect the instance's health check. */
-    void note(StoredInstance stored) {
+    void update(StoredInstance stored) {
         if (stored.isHome() && stored.instance().check().isPresent()) {
             CheckedInstance now = new CheckedInstance(stored.instance(), stored.verdict());
             if (!now.equals(instances.put(stored.id(), now))) {

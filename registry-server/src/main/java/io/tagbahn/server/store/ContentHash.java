@@ -16,7 +16,7 @@ public final class ContentHash {
 
     /** Hashes all fields of an instance. */
     public static long of(Instance instance) {
-        long hash = unchecked(instance);
+        long hash = withoutCheck(instance);
         // An instance without a check must hash as it does in builds that have no health checks.
         return instance.check().isPresent()
                 ? mixed(hash, of(instance.check().get().text()))
@@ -24,7 +24,7 @@ public final class ContentHash {
     }
 
     /** Hashes all fields except the health check. */
-    private static long unchecked(Instance instance) {
+    private static long withoutCheck(Instance instance) {
         long hash = of(instance.id().value());
         hash = mixed(hash, of(instance.serviceName().value()));
         hash = mixed(hash, of(instance.host().toString()));
@@ -61,7 +61,7 @@ public final class ContentHash {
      */
     public static int compare(Instance instance, long origin, Instance other, long otherOrigin) {
         if (!instance.equals(other)) {
-            int byInstance = Long.compareUnsigned(unchecked(instance), unchecked(other));
+            int byInstance = Long.compareUnsigned(withoutCheck(instance), withoutCheck(other));
             if (byInstance == 0) {
                 byInstance = Boolean.compare(
                         instance.check().isPresent(), other.check().isPresent());

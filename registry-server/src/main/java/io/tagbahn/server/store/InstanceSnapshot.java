@@ -25,7 +25,7 @@ public record InstanceSnapshot(
         List<String> posted,
         int leaseMillis,
         long leftMillis,
-        StatusOverride word,
+        StatusOverride statusOverride,
         long origin,
         HealthVerdict verdict) {
 

@@ -12,21 +12,21 @@ import java.util.Set;
 final class LeaseTable {
 
     private final LeaseHeap leases = new LeaseHeap();
-    private final Set<StoredInstance> held = new LinkedHashSet<>();
-    private final SelfPreservation guard;
-    private volatile boolean holding;
+    private final Set<StoredInstance> lapsed = new LinkedHashSet<>();
+    private final SelfPreservation preservation;
+    private volatile boolean expiryPaused;
 
     LeaseTable(SelfPreservationConfig terms) {
-        this.guard = new SelfPreservation(terms);
+        this.preservation = new SelfPreservation(terms);
     }
 
     /** Returns whether self-preservation has paused expiry. Thread-safe. */
-    boolean isHolding() {
-        return holding;
+    boolean isExpiryPaused() {
+        return expiryPaused;
     }
 
     int size() {
-        return leases.size() + held.size();
+        return leases.size() + lapsed.size();
     }
 
     void add(StoredInstance instance, long expiresNanos) {
@@ -34,16 +34,16 @@ final class LeaseTable {
     }
 
     void renew(StoredInstance instance, long expiresNanos, long nowNanos) {
-        if (held.remove(instance)) {
+        if (lapsed.remove(instance)) {
             leases.add(instance, expiresNanos);
-            guard.renewed(nowNanos);
+            preservation.renewed(nowNanos);
         } else {
             leases.renew(instance, expiresNanos);
         }
     }
 
     void remove(StoredInstance instance) {
-        if (!held.remove(instance)) {
+        if (!lapsed.remove(instance)) {
             leases.remove(instance);
         }
     }
@@ -58,18 +58,18 @@ final class LeaseTable {
             if (next.isEmpty()) {
                 break;
             }
-            held.add(next.get());
+            lapsed.add(next.get());
             if (!next.get().isEnding()) {
                 ended++; // leases in their grace period were counted when it began
             }
         }
-        boolean hold = guard.holds(ended, leases.size() + held.size(), nowNanos);
-        holding = hold;
+        boolean hold = preservation.shouldPause(ended, leases.size() + lapsed.size(), nowNanos);
+        expiryPaused = hold;
         if (hold) {
             return List.of();
         }
-        List<StoredInstance> due = new ArrayList<>(Math.min(most, held.size()));
-        for (Iterator<StoredInstance> all = held.iterator(); all.hasNext() && due.size() < most; ) {
+        List<StoredInstance> due = new ArrayList<>(Math.min(most, lapsed.size()));
+        for (Iterator<StoredInstance> all = lapsed.iterator(); all.hasNext() && due.size() < most; ) {
             due.add(all.next());
         }
         return due;

@@ -22,7 +22,7 @@ final class NameIndex {
 
     static final int CHUNK_ENTRIES_MAX = 1024;
     /** Full chunks are split to this size, which leaves them space to grow. */
-    private static final int CHUNK_ENTRIES_CUT = 640;
+    private static final int CHUNK_ENTRIES_SPLIT = 640;
     /** Adjacent small chunks are merged up to this size. */
     private static final int CHUNK_ENTRIES_JOINED = 512;
 
@@ -100,7 +100,7 @@ final class NameIndex {
 
     private static void append(List<String[]> out, String[] chunk) {
         if (chunk.length > CHUNK_ENTRIES_MAX) {
-            int parts = (chunk.length + CHUNK_ENTRIES_CUT - 1) / CHUNK_ENTRIES_CUT;
+            int parts = (chunk.length + CHUNK_ENTRIES_SPLIT - 1) / CHUNK_ENTRIES_SPLIT;
             for (int part = 0; part < parts; part++) {
                 int from = (int) ((long) chunk.length * part / parts);
                 int to = (int) ((long) chunk.length * (part + 1) / parts);

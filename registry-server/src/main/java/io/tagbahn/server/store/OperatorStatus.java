@@ -26,7 +26,7 @@ public record OperatorStatus(
         }
     }
 
-    StatusOverride word() {
+    StatusOverride toOverride() {
         return new StatusOverride(status, reason, version);
     }
 

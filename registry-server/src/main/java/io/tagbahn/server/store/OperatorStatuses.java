@@ -14,23 +14,23 @@ import java.util.OptionalLong;
 /** The status overrides of a store. They outlive registrations and, if the node persists them, restarts. */
 final class OperatorStatuses {
 
-    private final Map<InstanceId, OperatorStatus> words = new HashMap<>();
+    private final Map<InstanceId, OperatorStatus> overrides = new HashMap<>();
     /** Tombstones of cleared overrides, oldest first. They keep a delayed older override from being applied. */
-    private final Map<InstanceId, TakenBack> takenBack = new LinkedHashMap<>();
+    private final Map<InstanceId, Cleared> cleared = new LinkedHashMap<>();
 
     private final int countMax;
-    private final long keptMillis;
+    private final long retentionMillis;
     private long version;
-    private long lapses;
+    private long evictions;
 
-    private final long takenBackMillis;
+    private final long clearedRetentionMillis;
 
-    private record TakenBack(long version, long untilEpochMillis) {}
+    private record Cleared(long version, long untilEpochMillis) {}
 
     OperatorStatuses(int countMax, long keptMillis, long takenBackMillis) {
         this.countMax = countMax;
-        this.keptMillis = keptMillis;
-        this.takenBackMillis = takenBackMillis;
+        this.retentionMillis = keptMillis;
+        this.clearedRetentionMillis = takenBackMillis;
     }
 
     /** Increases with every change. */
@@ -39,12 +39,12 @@ final class OperatorStatuses {
     }
 
     /** Increases whenever overrides or their tombstones are discarded. */
-    long lapses() {
-        return lapses;
+    long evictions() {
+        return evictions;
     }
 
     List<OperatorStatus> snapshot() {
-        return List.copyOf(words.values());
+        return List.copyOf(overrides.values());
     }
 
     /**
@@ -53,27 +53,27 @@ final class OperatorStatuses {
      */
     void restore(List<OperatorStatus> kept, long epochMillis) {
         for (OperatorStatus word : kept) {
-            words.put(word.id(), word.goneSince(word.goneSinceEpochMillis().orElse(epochMillis)));
+            overrides.put(word.id(), word.goneSince(word.goneSinceEpochMillis().orElse(epochMillis)));
         }
         version++;
     }
 
     boolean contains(InstanceId id) {
-        return words.containsKey(id);
+        return overrides.containsKey(id);
     }
 
     InstanceStatus status(InstanceId id) {
-        OperatorStatus word = words.get(id);
+        OperatorStatus word = overrides.get(id);
         return word == null ? InstanceStatus.UP : word.status();
     }
 
     /** Returns the newest override, with status UP if it was cleared. */
-    StatusOverride word(InstanceId id) {
-        OperatorStatus word = words.get(id);
+    StatusOverride newest(InstanceId id) {
+        OperatorStatus word = overrides.get(id);
         if (word != null) {
-            return word.word();
+            return word.toOverride();
         }
-        TakenBack back = takenBack.get(id);
+        Cleared back = cleared.get(id);
         return back == null ? StatusOverride.NONE : new StatusOverride(InstanceStatus.UP, "", back.version());
     }
 
@@ -84,58 +84,59 @@ final class OperatorStatuses {
      * @throws InvalidArgument if the limit on overrides is reached
      */
     boolean set(InstanceId id, StatusOverride word, OptionalLong goneSinceEpochMillis, long epochMillis) {
-        if (word.version() <= word(id).version()) {
+        if (word.version() <= newest(id).version()) {
             return false;
         }
         if (word.status() == InstanceStatus.UP) {
-            if (words.remove(id) != null) {
+            if (overrides.remove(id) != null) {
                 version++;
             }
-            takenBack.remove(id);
-            takenBack.put(id, new TakenBack(word.version(), epochMillis + takenBackMillis));
-            if (takenBack.size() > countMax) {
-                takenBack.remove(takenBack.keySet().iterator().next());
-                lapses++;
+            cleared.remove(id);
+            cleared.put(id, new Cleared(word.version(), epochMillis + clearedRetentionMillis));
+            if (cleared.size() > countMax) {
+                cleared.remove(cleared.keySet().iterator().next());
+                evictions++;
             }
             return true;
         }
-        if (words.size() >= countMax && !words.containsKey(id)) {
+        if (overrides.size() >= countMax && !overrides.containsKey(id)) {
             throw new InvalidArgument(
                     "instanceId",
                     "the limit of " + countMax + " status overrides is reached; set some instances back to UP");
         }
-        takenBack.remove(id);
-        words.put(id, new OperatorStatus(id, word.status(), word.reason(), word.version(), goneSinceEpochMillis));
+        cleared.remove(id);
+        overrides.put(id, new OperatorStatus(id, word.status(), word.reason(), word.version(), goneSinceEpochMillis));
         version++;
         return true;
     }
 
     void seen(InstanceId id) {
-        OperatorStatus word = words.get(id);
+        OperatorStatus word = overrides.get(id);
         if (word != null && word.goneSinceEpochMillis().isPresent()) {
-            words.put(id, word.seen());
+            overrides.put(id, word.seen());
             version++;
         }
     }
 
     void gone(InstanceId id, long epochMillis) {
-        OperatorStatus word = words.get(id);
+        OperatorStatus word = overrides.get(id);
         if (word != null) {
-            words.put(id, word.goneSince(epochMillis));
+            overrides.put(id, word.goneSince(epochMillis));
             version++;
         }
     }
 
     /** Discards expired tombstones, and the overrides of instances that have been absent for the retention time. */
     void forget(long epochMillis) {
-        if (takenBack.values().removeIf(back -> back.untilEpochMillis() <= epochMillis)) {
-            lapses++;
+        if (cleared.values().removeIf(back -> back.untilEpochMillis() <= epochMillis)) {
+            evictions++;
         }
-        boolean forgotten = words.values()
+        boolean forgotten = overrides
+                .values()
                 .removeIf(word -> word.goneSinceEpochMillis().isPresent()
-                        && epochMillis - word.goneSinceEpochMillis().getAsLong() > keptMillis);
+                        && epochMillis - word.goneSinceEpochMillis().getAsLong() > retentionMillis);
         if (forgotten) {
-            lapses++;
+            evictions++;
             version++;
         }
     }

@@ -22,7 +22,7 @@ record PostingDiff(List<String> before, List<String> added, List<String> removed
         return new PostingDiff(before, EntrySets.minus(after, before), EntrySets.minus(before, after), after.size());
     }
 
-    boolean isNothing() {
+    boolean isEmpty() {
         return added.isEmpty() && removed.isEmpty();
     }
 }

@@ -40,12 +40,12 @@ final class Postings {
      *
      * @return whether the entry exists
      */
-    boolean forEachOffered(String entry, Consumer<? super InstanceView> peers) {
+    boolean forEachAvailable(String entry, Consumer<? super InstanceView> peers) {
         Posting posting = byEntry.get(entry);
         if (posting == null) {
             return false;
         }
-        posting.forEachOffered(peers);
+        posting.forEachAvailable(peers);
         return true;
     }
 

@@ -45,15 +45,15 @@ public final class RegistrationStore {
     public static final int EXPIRED_PER_TICK_MAX = 1_000;
 
     /** Grace period of an expired lease, during which the other homes are asked whether it was renewed there. */
-    public static final Duration ENDING = Duration.ofMillis(400);
+    public static final Duration GRACE_PERIOD = Duration.ofMillis(400);
 
-    private final StoreState holdings;
-    private final ReplicaMerge copies;
-    private boolean asksBeforeEnding;
+    private final StoreState state;
+    private final ReplicaMerge merge;
+    private boolean usesGracePeriod;
 
     public RegistrationStore(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
-        this.holdings = new StoreState(limits, terms, guard);
-        this.copies = new ReplicaMerge(holdings);
+        this.state = new StoreState(limits, terms, guard);
+        this.merge = new ReplicaMerge(state);
     }
 
     /** Creates a store without self-preservation. */
@@ -63,7 +63,7 @@ public final class RegistrationStore {
 
     /** Sets the listener for entry changes. Call before the first write. */
     public void onEntries(EntryListener listener) {
-        holdings.postings.listener(listener);
+        state.postings.listener(listener);
     }
 
     // Local writes
@@ -77,10 +77,10 @@ public final class RegistrationStore {
      */
     public RegisterResult register(RegisterCommand command, Now now) {
         InstanceId id = command.instance().id();
-        StoredInstance known = holdings.find(id);
+        StoredInstance known = state.find(id);
         checkAhead("generation", command.generation().orElse(0), now);
         if (command.mode() == RegisterMode.REPLACE) {
-            long newest = known == null ? holdings.tombstones.newest(id, now.nanos()) : known.generation();
+            long newest = known == null ? state.tombstones.newest(id, now.nanos()) : known.generation();
             // If only postings are stored, the record of the same generation may have been lost in transit.
             long lowest = known == null || known.isHome() ? newest + 1 : newest;
             long generation = generation(command, newest, lowest, now);
@@ -123,16 +123,16 @@ public final class RegistrationStore {
         List<String> before = known == null ? List.of() : Arrays.asList(known.entries());
         List<String> removed = EntrySets.minus(before, entries);
         checkTags(entries.size() - 1);
-        holdings.checkBytes(entries);
-        PostingDiff own = holdings.reposting(known, holdings.ownedOf(entries));
-        holdings.checkRoomForEntries(own.added());
+        state.checkBytes(entries);
+        PostingDiff own = state.postingDiff(known, state.ownedOf(entries));
+        state.checkEntryLimit(own.added());
         if (known == null) {
-            holdings.checkRoomForInstance();
+            state.checkInstanceLimit();
         }
-        StoredInstance stored = holdings.placed(known, instance, newVerdict(known, instance, now), now);
-        holdings.record(stored, entries, own);
+        StoredInstance stored = state.upsert(known, instance, newVerdict(known, instance, now), now);
+        state.record(stored, entries, own);
         stored.origin(ContentHash.of(instance, entries));
-        return granted(stored, generation, holdings.terms.clampedMillis(command.lease()), removed, now);
+        return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
     }
 
     /**
@@ -156,35 +156,35 @@ public final class RegistrationStore {
             List<String> added = EntrySets.minus(named, before);
             checkTags(before.size() + added.size() - 1);
             after = EntrySets.union(before, added);
-            holdings.checkBytes(after);
+            state.checkBytes(after);
         } else {
             List<String> removable = EntrySets.minus(
                     named, List.of(known.instance().serviceName().value()));
             after = EntrySets.minus(before, removable);
             removed = EntrySets.minus(before, after);
         }
-        PostingDiff own = holdings.reposting(known, holdings.ownedOf(after));
+        PostingDiff own = state.postingDiff(known, state.ownedOf(after));
         if (command.mode() == RegisterMode.ADD) {
-            holdings.checkRoomForEntries(own.added());
+            state.checkEntryLimit(own.added());
         }
-        holdings.record(known, after, own);
+        state.record(known, after, own);
         int leaseMillis =
-                command.lease().isPresent() ? holdings.terms.clampedMillis(command.lease()) : known.leaseMillis();
-        return granted(known, generation, leaseMillis, removed, now);
+                command.lease().isPresent() ? state.leaseLimits.clampedMillis(command.lease()) : known.leaseMillis();
+        return grantLease(known, generation, leaseMillis, removed, now);
     }
 
     private void checkTags(int tags) {
-        if (tags > holdings.limits.tagsPerRegistrationMax()) {
+        if (tags > state.limits.tagsPerRegistrationMax()) {
             throw new InvalidArgument(
                     "serviceTags",
-                    "an instance may have at most " + holdings.limits.tagsPerRegistrationMax() + " tags, got " + tags);
+                    "an instance may have at most " + state.limits.tagsPerRegistrationMax() + " tags, got " + tags);
         }
     }
 
-    private RegisterResult granted(
+    private RegisterResult grantLease(
             StoredInstance stored, long generation, int leaseMillis, List<String> removed, Now now) {
         stored.generation(generation);
-        holdings.lease(stored, leaseMillis, leaseMillis, now);
+        state.lease(stored, leaseMillis, leaseMillis, now);
         return new RegisterResult(generation, Duration.ofMillis(leaseMillis), removed);
     }
 
@@ -193,13 +193,13 @@ public final class RegistrationStore {
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
         for (LeaseRef lease : renewed) {
-            StoredInstance stored = holdings.find(lease.instanceId());
+            StoredInstance stored = state.find(lease.instanceId());
             if (stored != null && lease.generation() < stored.generation()) {
                 superseded.add(lease);
             } else if (stored == null || !stored.isHome() || lease.generation() > stored.generation()) {
                 unknown.add(lease);
             } else {
-                holdings.lease(stored, stored.leaseMillis(), stored.leaseMillis(), now);
+                state.lease(stored, stored.leaseMillis(), stored.leaseMillis(), now);
             }
         }
         return new HeartbeatResult(unknown, superseded);
@@ -216,12 +216,12 @@ public final class RegistrationStore {
     public DeregisterResult deregister(LeaseRef lease, Now now) {
         checkAhead("lease.generation", lease.generation(), now);
         InstanceId id = lease.instanceId();
-        StoredInstance stored = holdings.find(id);
+        StoredInstance stored = state.find(id);
         if (stored == null) {
-            long newest = holdings.tombstones.newest(id, now.nanos());
+            long newest = state.tombstones.newest(id, now.nanos());
             if (lease.generation() > newest
-                    || (lease.generation() == newest && newest > 0 && holdings.tombstones.isEnded(id, now.nanos()))) {
-                holdings.tombstones.put(id, lease.generation(), now.nanos());
+                    || (lease.generation() == newest && newest > 0 && state.tombstones.isEnded(id, now.nanos()))) {
+                state.tombstones.put(id, lease.generation(), now.nanos());
             }
             return new DeregisterResult(false, Math.max(newest, lease.generation()), List.of());
         }
@@ -234,7 +234,7 @@ public final class RegistrationStore {
         boolean home = stored.isHome();
         List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
         long generation = Math.max(stored.generation(), lease.generation());
-        holdings.drop(stored, generation, false, now);
+        state.drop(stored, generation, false, now);
         return new DeregisterResult(home, generation, removed);
     }
 
@@ -245,16 +245,16 @@ public final class RegistrationStore {
      * @throws InvalidArgument if the limit on overrides is reached
      */
     public void setStatus(InstanceId id, InstanceStatus status, String reason, Now now) {
-        StoredInstance stored = holdings.find(id);
+        StoredInstance stored = state.find(id);
         boolean home = stored != null && stored.isHome();
-        if (!home && !holdings.operatorStatuses.contains(id)) {
+        if (!home && !state.operatorStatuses.contains(id)) {
             throw new NotFound("instance " + id + " is not registered");
         }
-        long version = Math.max(holdings.operatorStatuses.word(id).version() + 1, now.epochMillis());
-        holdings.operatorStatuses.set(
+        long version = Math.max(state.operatorStatuses.newest(id).version() + 1, now.epochMillis());
+        state.operatorStatuses.set(
                 id, new StatusOverride(status, reason, version), StoreState.goneSince(stored, now), now.epochMillis());
         if (stored != null) {
-            holdings.change(stored, stored.instance());
+            state.change(stored, stored.instance());
         }
     }
 
@@ -266,23 +266,23 @@ public final class RegistrationStore {
      * @return the updated instance, or empty if the verdict was ignored
      */
     public Optional<InstanceSnapshot> setVerdict(Instance checked, boolean failing, String reason, Now now) {
-        StoredInstance stored = holdings.find(checked.id());
+        StoredInstance stored = state.find(checked.id());
         if (stored == null || !stored.isHome() || !stored.instance().isCheckedAs(checked)) {
             return Optional.empty();
         }
         long version = Math.max(stored.verdict().version() + 1, now.epochMillis());
-        holdings.verdict(stored, new HealthVerdict(failing, reason, version));
-        return Optional.of(holdings.held(stored, now));
+        state.verdict(stored, new HealthVerdict(failing, reason, version));
+        return Optional.of(state.snapshot(stored, now));
     }
 
     /** Increases with every change of {@link #checkedInstances()}. Writer only. */
     public long checkedVersion() {
-        return holdings.checked.version();
+        return state.checked.version();
     }
 
     /** Returns the instances that have a health check and whose home is this node. Writer only. */
     public List<CheckedInstance> checkedInstances() {
-        return holdings.checked.snapshot();
+        return state.checked.snapshot();
     }
 
     /**
@@ -292,39 +292,39 @@ public final class RegistrationStore {
     public Expiry tick(Now now) {
         List<InstanceSnapshot> ended = new ArrayList<>();
         List<InstanceSnapshot> ending = new ArrayList<>();
-        List<StoredInstance> due = holdings.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
+        List<StoredInstance> due = state.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
         for (StoredInstance stored : due) {
-            if (asksBeforeEnding && !stored.isEnding()) {
-                ending.add(holdings.held(stored, now));
-                holdings.leases().renew(stored, now.nanos() + ENDING.toNanos(), now.nanos());
+            if (usesGracePeriod && !stored.isEnding()) {
+                ending.add(state.snapshot(stored, now));
+                state.leases().renew(stored, now.nanos() + GRACE_PERIOD.toNanos(), now.nanos());
                 stored.ending(true);
             } else {
-                ended.add(holdings.held(stored, now));
-                holdings.drop(stored, stored.generation(), true, now);
+                ended.add(state.snapshot(stored, now));
+                state.drop(stored, stored.generation(), true, now);
             }
         }
         boolean more = due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
-            holdings.tombstones.forget(now.nanos());
-            holdings.operatorStatuses.forget(now.epochMillis());
+            state.tombstones.forget(now.nanos());
+            state.operatorStatuses.forget(now.epochMillis());
         }
         return new Expiry(ended, ending, more);
     }
 
     /** Loads persisted status overrides. Call before the first write. */
     public void restore(List<OperatorStatus> kept, Now now) {
-        holdings.operatorStatuses.restore(kept, now.epochMillis());
-        holdings.operatorStatuses.forget(now.epochMillis());
+        state.operatorStatuses.restore(kept, now.epochMillis());
+        state.operatorStatuses.forget(now.epochMillis());
     }
 
     /** Increases with every change of {@link #operatorStatuses()}. Writer only. */
     public long operatorStatusesVersion() {
-        return holdings.operatorStatuses.version();
+        return state.operatorStatuses.version();
     }
 
     /** Returns all status overrides. Writer only. */
     public List<OperatorStatus> operatorStatuses() {
-        return holdings.operatorStatuses.snapshot();
+        return state.operatorStatuses.snapshot();
     }
 
     // Replication
@@ -336,8 +336,8 @@ public final class RegistrationStore {
      * @param asks whether there are other homes to ask; if so, a tick reports a lease as ending before it expires it
      */
     public void own(Predicate<String> owned, boolean asks) {
-        holdings.own(owned);
-        asksBeforeEnding = asks;
+        state.own(owned);
+        usesGracePeriod = asks;
     }
 
     /** Like {@link #own} for all entries, as on a single node or in a cluster with no more members than replicas. */
@@ -347,10 +347,10 @@ public final class RegistrationStore {
 
     /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
     public ApplyOutcome apply(Change change, Now now) {
-        ApplyOutcome outcome = copies.apply(change, now);
-        StoredInstance stored = holdings.find(change.id());
+        ApplyOutcome outcome = merge.apply(change, now);
+        StoredInstance stored = state.find(change.id());
         if (stored != null) {
-            holdings.confirm(stored);
+            state.confirm(stored);
         }
         return outcome;
     }
@@ -359,55 +359,55 @@ public final class RegistrationStore {
      * Merges a change from a node that may have missed the instance's removal. The instance is unconfirmed afterwards,
      * unless it was already confirmed at the same generation.
      */
-    public ApplyOutcome applyHearsay(Change change, Now now) {
-        StoredInstance before = holdings.find(change.id());
-        boolean confirmed = before != null && holdings.isConfirmed(before);
+    public ApplyOutcome applyUnconfirmed(Change change, Now now) {
+        StoredInstance before = state.find(change.id());
+        boolean confirmed = before != null && state.isConfirmed(before);
         long generation = before == null ? 0 : before.generation();
-        ApplyOutcome outcome = copies.apply(change, now);
-        StoredInstance after = holdings.find(change.id());
+        ApplyOutcome outcome = merge.apply(change, now);
+        StoredInstance after = state.find(change.id());
         if (after != null && !(confirmed && after.generation() == generation)) {
-            holdings.doubt(after);
+            state.markUnconfirmed(after);
         }
         return outcome;
     }
 
     /** Marks every stored instance as unconfirmed until it is written or received from another node again. */
-    public void doubtAll() {
-        holdings.doubtAll();
+    public void markAllUnconfirmed() {
+        state.markAllUnconfirmed();
     }
 
     /** Returns the unconfirmed instances of a bucket for which this node has only postings. */
     public List<InstanceSnapshot> unconfirmed(int bucket, Now now) {
         List<InstanceSnapshot> unconfirmed = new ArrayList<>();
-        for (StoredInstance stored : holdings.sorted(bucket)) {
-            if (!stored.isHome() && !holdings.isConfirmed(stored)) {
-                unconfirmed.add(holdings.held(stored, now));
+        for (StoredInstance stored : state.sorted(bucket)) {
+            if (!stored.isHome() && !state.isConfirmed(stored)) {
+                unconfirmed.add(state.snapshot(stored, now));
             }
         }
         return unconfirmed;
     }
 
     /** Returns a snapshot of an instance. Writer only. */
-    public Optional<InstanceSnapshot> held(InstanceId id, Now now) {
-        return Optional.ofNullable(holdings.find(id)).map(stored -> holdings.held(stored, now));
+    public Optional<InstanceSnapshot> snapshot(InstanceId id, Now now) {
+        return Optional.ofNullable(state.find(id)).map(stored -> state.snapshot(stored, now));
     }
 
     /** Returns snapshots of a bucket's instances, sorted by id. Writer only. */
-    public List<InstanceSnapshot> held(int bucket, Optional<InstanceId> after, Now now) {
+    public List<InstanceSnapshot> snapshots(int bucket, Optional<InstanceId> after, Now now) {
         List<InstanceSnapshot> held = new ArrayList<>();
-        for (StoredInstance stored : holdings.sorted(bucket)) {
+        for (StoredInstance stored : state.sorted(bucket)) {
             if (after.isEmpty() || stored.id().compareTo(after.get()) > 0) {
-                held.add(holdings.held(stored, now));
+                held.add(state.snapshot(stored, now));
             }
         }
         return held;
     }
 
     /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. Writer only. */
-    public void visitHeld(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
-        for (StoredInstance stored : holdings.sorted(bucket)) {
+    public void visitSnapshots(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
+        for (StoredInstance stored : state.sorted(bucket)) {
             boolean behind = after.isEmpty() || stored.id().compareTo(after.get()) > 0;
-            if (behind && !visitor.test(holdings.held(stored, now))) {
+            if (behind && !visitor.test(state.snapshot(stored, now))) {
                 return;
             }
         }
@@ -415,36 +415,36 @@ public final class RegistrationStore {
 
     /** Returns the tombstone of an instance that was explicitly deregistered and is not stored. Writer only. */
     public Optional<Tombstone> deregistered(InstanceId id, Now now) {
-        return holdings.find(id) == null
-                ? holdings.tombstones.get(id, now.nanos()).filter(tombstone -> !tombstone.ended())
+        return state.find(id) == null
+                ? state.tombstones.get(id, now.nanos()).filter(tombstone -> !tombstone.ended())
                 : Optional.empty();
     }
 
     /** Returns the tombstones of a bucket's removed instances, sorted by id. Writer only. */
-    public List<Tombstone> gone(int bucket, Now now) {
-        List<Tombstone> gone = holdings.tombstones.sorted(bucket, now.nanos());
-        gone.removeIf(tombstone -> holdings.find(tombstone.id()) != null);
+    public List<Tombstone> tombstones(int bucket, Now now) {
+        List<Tombstone> gone = state.tombstones.sorted(bucket, now.nanos());
+        gone.removeIf(tombstone -> state.find(tombstone.id()) != null);
         return gone;
     }
 
     /** Extends a lease that was renewed on another home. */
     public void prolong(LeaseRef lease, long leftMillis, Now now) {
-        StoredInstance stored = holdings.find(lease.instanceId());
+        StoredInstance stored = state.find(lease.instanceId());
         if (stored != null
                 && stored.isHome()
                 && stored.generation() == lease.generation()
-                && leftMillis > holdings.leftMillis(stored, now)) {
-            holdings.lease(stored, stored.leaseMillis(), Math.min(leftMillis, stored.leaseMillis()), now);
+                && leftMillis > state.leftMillis(stored, now)) {
+            state.lease(stored, stored.leaseMillis(), Math.min(leftMillis, stored.leaseMillis()), now);
         }
     }
 
     /** Drops a record whose homes are now other nodes. Its postings stay. */
     public void releaseHome(LeaseRef lease, Now now) {
-        StoredInstance stored = holdings.find(lease.instanceId());
+        StoredInstance stored = state.find(lease.instanceId());
         if (stored != null && stored.isHome() && stored.generation() == lease.generation()) {
-            holdings.stopHome(stored);
+            state.dropRecord(stored);
             if (stored.posted().length == 0) {
-                holdings.forget(stored, now);
+                state.forget(stored, now);
             }
         }
     }
@@ -454,29 +454,29 @@ public final class RegistrationStore {
      * entries.
      */
     public void releasePosted(InstanceId id, Now now) {
-        StoredInstance stored = holdings.find(id);
+        StoredInstance stored = state.find(id);
         if (stored == null) {
             return;
         }
         if (stored.isHome()) {
             List<String> entries = Arrays.asList(stored.entries());
-            holdings.record(stored, entries, holdings.reposting(stored, holdings.ownedOf(entries)));
+            state.record(stored, entries, state.postingDiff(stored, state.ownedOf(entries)));
             return;
         }
         List<String> posted = Arrays.asList(stored.posted());
-        holdings.postOnly(stored, holdings.reposting(stored, holdings.ownedOf(posted)));
+        state.postOnly(stored, state.postingDiff(stored, state.ownedOf(posted)));
         if (stored.posted().length == 0) {
-            holdings.forget(stored, now);
+            state.forget(stored, now);
         }
     }
 
     public Duration leaseDefault() {
-        return holdings.terms.leaseDefault();
+        return state.leaseLimits.leaseDefault();
     }
 
     /** Returns whether self-preservation has paused expiry because too many leases lapsed together. */
-    public boolean isHolding() {
-        return holdings.leases().isHolding();
+    public boolean isExpiryPaused() {
+        return state.leases().isExpiryPaused();
     }
 
     // Reads
@@ -486,13 +486,13 @@ public final class RegistrationStore {
      *
      * @return whether any instance is registered under the entry, available or not
      */
-    public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
-        return holdings.postings.forEachOffered(entry, peers);
+    public boolean forEachAvailable(String entry, Consumer<? super InstanceView> peers) {
+        return state.postings.forEachAvailable(entry, peers);
     }
 
     /** Returns whether any instance is registered under the entry, available or not. */
     public boolean hasEntry(String entry) {
-        return holdings.postings.hasEntry(entry);
+        return state.postings.hasEntry(entry);
     }
 
     /**
@@ -502,11 +502,11 @@ public final class RegistrationStore {
      * @param after if present, only entries that sort after it are visited
      */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
-        holdings.postings.names().visit(prefix, after, visitor);
+        state.postings.names().visit(prefix, after, visitor);
     }
 
     public int entryCount() {
-        return holdings.postings.names().size();
+        return state.postings.names().size();
     }
 
     /**
@@ -514,36 +514,36 @@ public final class RegistrationStore {
      * only.
      */
     public long version(int bucket) {
-        return holdings.version(bucket);
+        return state.version(bucket);
     }
 
     /** Visits the instances of a bucket, each with its own {@linkplain #version version}. Writer only. */
     public void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
-        holdings.forEachVersion(bucket, visitor);
+        state.forEachVersion(bucket, visitor);
     }
 
     /** Returns whether the instance's record or any of its postings is stored. Writer only. */
-    public boolean holds(InstanceId id) {
-        return holdings.find(id) != null;
+    public boolean contains(InstanceId id) {
+        return state.find(id) != null;
     }
 
     /** Returns the number of stored entries of an instance. Writer only. */
     public int entryCount(InstanceId id) {
-        StoredInstance stored = holdings.find(id);
+        StoredInstance stored = state.find(id);
         return stored == null ? 0 : Math.max(stored.entries().length, stored.posted().length);
     }
 
     /** Returns the number of instances in a bucket. Writer only. */
     public int instanceCount(int bucket) {
-        return holdings.instanceCount(bucket);
+        return state.instanceCount(bucket);
     }
 
     /** Returns the number of leases. Writer only. */
     public int leaseCount() {
-        return holdings.leases().size();
+        return state.leases().size();
     }
 
     public int instanceCount() {
-        return holdings.instanceCount();
+        return state.instanceCount();
     }
 }

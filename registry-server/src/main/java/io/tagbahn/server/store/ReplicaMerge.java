@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaMerge {
 
-    private final StoreState holdings;
+    private final StoreState state;
 
     ReplicaMerge(StoreState holdings) {
-        this.holdings = holdings;
+        this.state = holdings;
     }
 
     ApplyOutcome apply(Change change, Now now) {
@@ -49,28 +49,28 @@ final class ReplicaMerge {
     }
 
     private ApplyOutcome record(Change.RecordCopy copy, Now now) {
-        StoredInstance known = holdings.find(copy.id());
+        StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            word(copy.id(), copy.word(), known, now);
-            verdict(copy.instance(), copy.verdict(), known);
-            return refused(order, copy.id(), known, now);
+            mergeOverride(copy.id(), copy.word(), known, now);
+            mergeVerdict(copy.instance(), copy.verdict(), known);
+            return rejected(order, copy.id(), known, now);
         }
         List<String> entries = known != null && order == Order.SAME && known.isHome()
                 ? EntrySets.union(Arrays.asList(known.entries()), copy.entries())
                 : copy.entries();
-        PostingDiff own = holdings.reposting(known, holdings.ownedOf(entries));
-        checkRoom(known, own);
-        word(copy.id(), copy.word(), known, now);
+        PostingDiff own = state.postingDiff(known, state.ownedOf(entries));
+        checkLimits(known, own);
+        mergeOverride(copy.id(), copy.word(), known, now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
-        StoredInstance stored = holdings.placed(known, copy.instance(), copy.verdict(), now);
-        holdings.record(stored, entries, own);
+        StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
+        state.record(stored, entries, own);
         long left = Math.min(copy.leftMillis(), copy.leaseMillis());
         boolean wasHome = stored.isHome();
         if (order == Order.SAME && wasHome) {
-            left = Math.max(left, holdings.leftMillis(stored, now));
+            left = Math.max(left, state.leftMillis(stored, now));
         }
-        holdings.lease(stored, copy.leaseMillis(), Math.max(0, left), now);
+        state.lease(stored, copy.leaseMillis(), Math.max(0, left), now);
         stored.generation(copy.generation());
         stored.origin(copy.origin());
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, copy.generation(), removed);
@@ -82,12 +82,12 @@ final class ReplicaMerge {
     }
 
     private ApplyOutcome posted(Change.PostedCopy copy, Now now) {
-        StoredInstance known = holdings.find(copy.id());
+        StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            word(copy.id(), copy.word(), known, now);
-            verdict(copy.instance(), copy.verdict(), known);
-            return refused(order, copy.id(), known, now);
+            mergeOverride(copy.id(), copy.word(), known, now);
+            mergeVerdict(copy.instance(), copy.verdict(), known);
+            return rejected(order, copy.id(), known, now);
         }
         List<String> entries = order == Order.SAME && known != null
                 ? EntrySets.union(Arrays.asList(known.posted()), copy.entries())
@@ -96,44 +96,44 @@ final class ReplicaMerge {
             // This node owns none of the entries any more. The tombstone keeps an older copy from restoring the removed
             // ones.
             if (known == null) {
-                if (copy.generation() > holdings.tombstones.newest(copy.id(), now.nanos())) {
-                    holdings.tombstones.put(copy.id(), copy.generation(), true, Long.MAX_VALUE, now.nanos());
+                if (copy.generation() > state.tombstones.newest(copy.id(), now.nanos())) {
+                    state.tombstones.put(copy.id(), copy.generation(), true, Long.MAX_VALUE, now.nanos());
                 }
             } else if (!(order == Order.SAME && known.isHome())) {
-                holdings.drop(known, copy.generation(), true, now);
+                state.drop(known, copy.generation(), true, now);
             }
-            return taken(copy.generation());
+            return applied(copy.generation());
         }
-        PostingDiff reposting = holdings.reposting(known, entries);
-        checkRoom(known, reposting);
-        word(copy.id(), copy.word(), known, now);
+        PostingDiff reposting = state.postingDiff(known, entries);
+        checkLimits(known, reposting);
+        mergeOverride(copy.id(), copy.word(), known, now);
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
-            holdings.stopHome(known);
+            state.dropRecord(known);
         }
-        StoredInstance stored = holdings.placed(known, copy.instance(), copy.verdict(), now);
-        holdings.postOnly(stored, reposting);
+        StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
+        state.postOnly(stored, reposting);
         stored.generation(copy.generation());
         stored.origin(copy.origin());
-        return taken(copy.generation());
+        return applied(copy.generation());
     }
 
-    private void checkRoom(@Nullable StoredInstance known, PostingDiff reposting) {
+    private void checkLimits(@Nullable StoredInstance known, PostingDiff reposting) {
         if (known == null) {
-            holdings.checkRoomForInstance();
+            state.checkInstanceLimit();
         }
-        holdings.checkRoomForEntries(reposting.added());
+        state.checkEntryLimit(reposting.added());
     }
 
     private ApplyOutcome removal(Change.Removal removal, Now now) {
-        StoredInstance known = holdings.find(removal.id());
+        StoredInstance known = state.find(removal.id());
         if (known == null) {
-            if (removal.generation() > holdings.tombstones.newest(removal.id(), now.nanos())
-                    || (!removal.ended() && holdings.tombstones.isEnded(removal.id(), now.nanos()))) {
-                holdings.tombstones.put(
+            if (removal.generation() > state.tombstones.newest(removal.id(), now.nanos())
+                    || (!removal.ended() && state.tombstones.isEnded(removal.id(), now.nanos()))) {
+                state.tombstones.put(
                         removal.id(), removal.generation(), removal.ended(), removal.keptMillis(), now.nanos());
             }
-            return taken(removal.generation());
+            return applied(removal.generation());
         }
         if (known.generation() > removal.generation()) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
@@ -141,13 +141,13 @@ final class ReplicaMerge {
         boolean goesOnHere = removal.ended()
                 && known.isHome()
                 && known.generation() == removal.generation()
-                && holdings.leftMillis(known, now) > 0;
+                && state.leftMillis(known, now) > 0;
         if (goesOnHere) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
         List<String> removed = recorded(known);
-        holdings.forget(known, now);
-        holdings.tombstones.put(removal.id(), removal.generation(), removal.ended(), removal.keptMillis(), now.nanos());
+        state.forget(known, now);
+        state.tombstones.put(removal.id(), removal.generation(), removal.ended(), removal.keptMillis(), now.nanos());
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, removal.generation(), removed);
     }
 
@@ -167,41 +167,41 @@ final class ReplicaMerge {
             int byContent = ContentHash.compare(instance, origin, known.instance(), known.origin());
             return byContent == 0 ? Order.SAME : byContent < 0 ? Order.OLDER : Order.NEWER;
         }
-        long gone = holdings.tombstones.newest(instance.id(), now.nanos());
+        long gone = state.tombstones.newest(instance.id(), now.nanos());
         if (generation > gone) {
             return Order.NEWER;
         }
-        boolean leaseMayGoOn = generation == gone && holdings.tombstones.isEnded(instance.id(), now.nanos());
+        boolean leaseMayGoOn = generation == gone && state.tombstones.isEnded(instance.id(), now.nanos());
         return leaseMayGoOn ? Order.NEWER : Order.GONE;
     }
 
-    private ApplyOutcome refused(Order order, InstanceId id, @Nullable StoredInstance known, Now now) {
+    private ApplyOutcome rejected(Order order, InstanceId id, @Nullable StoredInstance known, Now now) {
         if (known != null) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
-        boolean ended = holdings.tombstones.isEnded(id, now.nanos());
+        boolean ended = state.tombstones.isEnded(id, now.nanos());
         return new ApplyOutcome(
                 order == Order.GONE && !ended ? ApplyOutcome.Kind.GONE : ApplyOutcome.Kind.STALE,
-                holdings.tombstones.newest(id, now.nanos()));
+                state.tombstones.newest(id, now.nanos()));
     }
 
-    private void word(InstanceId id, StatusOverride word, @Nullable StoredInstance known, Now now) {
+    private void mergeOverride(InstanceId id, StatusOverride word, @Nullable StoredInstance known, Now now) {
         if (word.version() == 0
-                || !holdings.operatorStatuses.set(id, word, StoreState.goneSince(known, now), now.epochMillis())) {
+                || !state.operatorStatuses.set(id, word, StoreState.goneSince(known, now), now.epochMillis())) {
             return;
         }
         if (known != null) {
-            holdings.change(known, known.instance());
+            state.change(known, known.instance());
         }
     }
 
-    private void verdict(Instance checked, HealthVerdict verdict, @Nullable StoredInstance known) {
+    private void mergeVerdict(Instance checked, HealthVerdict verdict, @Nullable StoredInstance known) {
         if (known != null && known.instance().isCheckedAs(checked)) {
-            holdings.verdict(known, verdict);
+            state.verdict(known, verdict);
         }
     }
 
-    private static ApplyOutcome taken(long generation) {
+    private static ApplyOutcome applied(long generation) {
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, generation);
     }
 }

@@ -11,12 +11,12 @@ import java.time.Duration;
  */
 final class SelfPreservation {
 
-    private final SelfPreservationConfig terms;
+    private final SelfPreservationConfig config;
     private final long windowNanos;
-    private final long holdNanos;
+    private final long pauseNanosMax;
 
-    private boolean holding;
-    private long holdEndsNanos;
+    private boolean paused;
+    private long pauseEndsNanos;
     private boolean exempt;
     private long exemptEndsNanos;
     private long windowStartNanos;
@@ -25,9 +25,9 @@ final class SelfPreservation {
     private boolean started;
 
     SelfPreservation(SelfPreservationConfig terms) {
-        this.terms = terms;
+        this.config = terms;
         this.windowNanos = terms.window().toNanos();
-        this.holdNanos = terms.hold().toNanos();
+        this.pauseNanosMax = terms.hold().toNanos();
     }
 
     /**
@@ -36,23 +36,23 @@ final class SelfPreservation {
      * @param present the number of all leases, including the lapsed ones
      * @return whether expiry is paused
      */
-    boolean holds(int ended, int present, long nowNanos) {
-        turn(nowNanos);
+    boolean shouldPause(int ended, int present, long nowNanos) {
+        advanceWindow(nowNanos);
         endedInWindow += ended;
-        if (holding) {
+        if (paused) {
             return true;
         }
         int recent = endedInWindow + endedInWindowBefore;
         // Leases that expired earlier in the window are no longer counted in present.
         long population = (long) present - ended + recent;
-        if (ended > 0 && !exempt && recent >= terms.least() && recent > terms.share() * population) {
-            holding = true;
-            holdEndsNanos = nowNanos + holdNanos;
+        if (ended > 0 && !exempt && recent >= config.least() && recent > config.share() * population) {
+            paused = true;
+            pauseEndsNanos = nowNanos + pauseNanosMax;
         }
-        return holding;
+        return paused;
     }
 
-    private void turn(long nowNanos) {
+    private void advanceWindow(long nowNanos) {
         if (!started) {
             started = true;
             windowStartNanos = nowNanos;
@@ -65,8 +65,8 @@ final class SelfPreservation {
         if (exempt && nowNanos - exemptEndsNanos >= 0) {
             exempt = false;
         }
-        if (holding && nowNanos - holdEndsNanos >= 0) {
-            holding = false;
+        if (paused && nowNanos - pauseEndsNanos >= 0) {
+            paused = false;
             exempt = true;
             exemptEndsNanos = nowNanos + windowNanos;
             endedInWindow = 0;
@@ -76,13 +76,13 @@ final class SelfPreservation {
 
     /** Records that a retained lease was renewed, which shows that heartbeats arrive again. */
     void renewed(long nowNanos) {
-        if (holding && holdEndsNanos - nowNanos > windowNanos) {
-            holdEndsNanos = nowNanos + windowNanos;
+        if (paused && pauseEndsNanos - nowNanos > windowNanos) {
+            pauseEndsNanos = nowNanos + windowNanos;
         }
     }
 
-    boolean isHolding() {
-        return holding;
+    boolean isExpiryPaused() {
+        return paused;
     }
 
     static Duration windowOf(Duration lease) {

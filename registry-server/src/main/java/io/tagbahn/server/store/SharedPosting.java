@@ -48,9 +48,9 @@ final class SharedPosting implements Posting {
     }
 
     @Override
-    public void forEachOffered(Consumer<? super InstanceView> peers) {
+    public void forEachAvailable(Consumer<? super InstanceView> peers) {
         for (int i = 0; i < size; i++) {
-            instances[i].forEachOffered(peers);
+            instances[i].forEachAvailable(peers);
         }
     }
 }

@@ -26,7 +26,7 @@ final class StoreState {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     final StoreLimits limits;
-    final LeaseTerms terms;
+    final LeaseTerms leaseLimits;
     final Postings postings = new Postings();
     final Tombstones tombstones;
     final OperatorStatuses operatorStatuses;
@@ -38,11 +38,11 @@ final class StoreState {
     private Predicate<String> owned = ALL;
     private volatile int instanceCount;
     /** Incremented each time all instances are marked unconfirmed. */
-    private int doubts;
+    private int confirmationEpoch;
 
     StoreState(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
         this.limits = limits;
-        this.terms = terms;
+        this.leaseLimits = terms;
         this.leases = new LeaseTable(guard);
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), terms.tombstone().toNanos());
@@ -62,7 +62,7 @@ final class StoreState {
 
     /** See {@link RegistrationStore#version}. */
     long version(int bucket) {
-        return changesByBucket[bucket] + operatorStatuses.lapses();
+        return changesByBucket[bucket] + operatorStatuses.evictions();
     }
 
     private void changed(StoredInstance stored) {
@@ -72,24 +72,24 @@ final class StoreState {
     /** See {@link RegistrationStore#forEachVersion}. */
     void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
         instances.forEach(
-                bucket, stored -> visitor.accept(stored.id(), stored.changedAt() + operatorStatuses.lapses()));
+                bucket, stored -> visitor.accept(stored.id(), stored.changedAt() + operatorStatuses.evictions()));
     }
 
-    void doubtAll() {
-        doubts++;
+    void markAllUnconfirmed() {
+        confirmationEpoch++;
     }
 
-    void doubt(StoredInstance stored) {
-        stored.confirmedAt(doubts - 1);
+    void markUnconfirmed(StoredInstance stored) {
+        stored.confirmedAt(confirmationEpoch - 1);
     }
 
     void confirm(StoredInstance stored) {
-        stored.confirmedAt(doubts);
+        stored.confirmedAt(confirmationEpoch);
     }
 
     /** Returns whether the instance was written or received since all instances were last marked unconfirmed. */
     boolean isConfirmed(StoredInstance stored) {
-        return stored.confirmedAt() == doubts;
+        return stored.confirmedAt() == confirmationEpoch;
     }
 
     LeaseTable leases() {
@@ -114,7 +114,7 @@ final class StoreState {
         return instances.sorted(bucket);
     }
 
-    void checkRoomForInstance() {
+    void checkInstanceLimit() {
         if (instances.size() >= limits.instancesMax()) {
             throw new InvalidArgument(
                     "instance", "this node has reached its limit of " + limits.instancesMax() + " instances");
@@ -138,7 +138,7 @@ final class StoreState {
         }
     }
 
-    void checkRoomForEntries(List<String> added) {
+    void checkEntryLimit(List<String> added) {
         if (postings.names().size() + added.size() > limits.entriesMax()
                 && postings.names().size() + postings.countNew(added) > limits.entriesMax()) {
             throw new InvalidArgument(
@@ -165,7 +165,7 @@ final class StoreState {
      *
      * @param verdict the health verdict for these fields; a newer stored verdict for the same check is retained
      */
-    StoredInstance placed(@Nullable StoredInstance known, Instance instance, HealthVerdict verdict, Now now) {
+    StoredInstance upsert(@Nullable StoredInstance known, Instance instance, HealthVerdict verdict, Now now) {
         StoredInstance stored = known == null ? new StoredInstance(instance) : known;
         boolean other = known == null || !known.instance().isCheckedAs(instance);
         if (other || verdict.standsOver(stored.verdict())) {
@@ -187,7 +187,7 @@ final class StoreState {
         if (stored.change(instance, effectiveStatus(instance))) {
             postings.touched(Arrays.asList(stored.posted()));
         }
-        checked.note(stored);
+        checked.update(stored);
     }
 
     /** Stores a health verdict for the instance's current check, if it supersedes the stored one. */
@@ -203,14 +203,14 @@ final class StoreState {
     }
 
     /** Computes the change that posts an instance under exactly these entries. */
-    PostingDiff reposting(@Nullable StoredInstance known, List<String> entries) {
+    PostingDiff postingDiff(@Nullable StoredInstance known, List<String> entries) {
         return PostingDiff.of(known == null ? List.of() : Arrays.asList(known.posted()), entries);
     }
 
     /** Applies the change and returns the canonical strings of the posted entries. */
     private String[] post(StoredInstance stored, PostingDiff reposting) {
         changed(stored);
-        if (reposting.isNothing()) {
+        if (reposting.isEmpty()) {
             return stored.posted();
         }
         List<String> shared = postings.add(reposting.added(), stored);
@@ -222,7 +222,7 @@ final class StoreState {
     /** Sets a record's entries and posts it under those that this node owns. */
     void record(StoredInstance stored, List<String> entries, PostingDiff own) {
         String[] posted = post(stored, own);
-        if (own.isNothing() && entries.equals(Arrays.asList(stored.entries()))) {
+        if (own.isEmpty() && entries.equals(Arrays.asList(stored.entries()))) {
             return;
         }
         String[] all = own.size() == entries.size() ? posted : EntrySets.sharing(entries, posted);
@@ -244,7 +244,7 @@ final class StoreState {
         } else {
             stored.home(true);
             leases.add(stored, expiresNanos);
-            checked.note(stored);
+            checked.update(stored);
         }
     }
 
@@ -257,7 +257,7 @@ final class StoreState {
             return 0;
         }
         long left = (stored.expiresNanos() - now.nanos()) / NANOS_PER_MILLI;
-        long least = leases.isHolding()
+        long least = leases.isExpiryPaused()
                 ? SelfPreservation.windowOf(Duration.ofMillis(stored.leaseMillis()))
                         .toMillis()
                 : 0;
@@ -265,12 +265,12 @@ final class StoreState {
     }
 
     /** Drops the record and its lease but keeps the postings. */
-    void stopHome(StoredInstance stored) {
+    void dropRecord(StoredInstance stored) {
         changed(stored);
         if (stored.isHome()) {
             leases.remove(stored);
             stored.home(false);
-            checked.note(stored);
+            checked.update(stored);
             stored.ending(false);
             stored.leaseMillis(0);
             stored.entries(new String[0], stored.posted());
@@ -286,7 +286,7 @@ final class StoreState {
     /** Removes an instance without writing a tombstone. */
     void forget(StoredInstance stored, Now now) {
         stored.withdraw();
-        stopHome(stored);
+        dropRecord(stored);
         postings.remove(Arrays.asList(stored.posted()), stored);
         stored.entries(new String[0], new String[0]);
         instances.remove(stored.id());
@@ -294,7 +294,7 @@ final class StoreState {
         operatorStatuses.gone(stored.id(), now.epochMillis());
     }
 
-    InstanceSnapshot held(StoredInstance stored, Now now) {
+    InstanceSnapshot snapshot(StoredInstance stored, Now now) {
         return new InstanceSnapshot(
                 stored.instance(),
                 stored.generation(),
@@ -303,7 +303,7 @@ final class StoreState {
                 Arrays.asList(stored.posted()),
                 stored.leaseMillis(),
                 leftMillis(stored, now),
-                operatorStatuses.word(stored.id()),
+                operatorStatuses.newest(stored.id()),
                 stored.origin(),
                 stored.verdict());
     }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * The mutable slot of one instance; the same object for as long as the instance is stored.
  *
  * <p>Postings point to the slot, so a change of fields or status appears under all entries at once and touches no
- * posting. Everything except {@link #offered} is confined to the writer.
+ * posting. Everything except {@link #view} is confined to the writer.
  */
 final class StoredInstance implements Posting {
 
     private static final String[] NONE = {};
 
     /** The view that readers get; null while the instance is unavailable. */
-    private volatile @Nullable InstanceView offered;
+    private volatile @Nullable InstanceView view;
 
     private Instance instance;
     /** The verdict of the instance's current health check. */
@@ -83,22 +83,22 @@ final class StoredInstance implements Posting {
         if (!instance.equals(newInstance)) {
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
         }
-        InstanceView present = offered;
+        InstanceView present = view;
         if (effective != InstanceStatus.UP || verdict.failing()) {
-            offered = null;
+            view = null;
             return present != null;
         }
         // The view caches an encoded form, so keep it if nothing changed.
         boolean changed = present == null || !present.instance().equals(newInstance);
         if (changed) {
-            offered = new InstanceView(instance);
+            view = new InstanceView(instance);
         }
         return changed;
     }
 
     /** Hides the instance from all readers, including those that hold an old posting. */
     void withdraw() {
-        offered = null;
+        view = null;
     }
 
     String[] entries() {
@@ -196,8 +196,8 @@ final class StoredInstance implements Posting {
     }
 
     @Override
-    public void forEachOffered(Consumer<? super InstanceView> peers) {
-        InstanceView peer = offered;
+    public void forEachAvailable(Consumer<? super InstanceView> peers) {
+        InstanceView peer = view;
         if (peer != null) {
             peers.accept(peer);
         }

@@ -24,14 +24,14 @@ final class Tombstones {
     /** Assumed average size of an id; with longer ids, fewer tombstones fit. */
     private static final int ID_BYTES = 48;
     /** Minimum size of the id buffer, so that even a tiny ring fits the longest id. */
-    private static final int ID_BYTES_LEAST = 1 << 12;
+    private static final int ID_BYTES_MIN = 1 << 12;
 
     private static final int NONE = -1;
 
     private final long lifetimeNanos;
     private final long[] hashes;
     private final long[] generations;
-    private final long[] forgottenAtNanos;
+    private final long[] expiresAtNanos;
     private final BitSet ended;
     /**
      * Open-addressing hash table of ring positions plus one; 0 is a free slot. Two to four times the size of the ring.
@@ -58,10 +58,10 @@ final class Tombstones {
         this.lifetimeNanos = lifetimeNanos;
         hashes = new long[countMax];
         generations = new long[countMax];
-        forgottenAtNanos = new long[countMax];
+        expiresAtNanos = new long[countMax];
         ended = new BitSet(countMax);
         table = new int[Integer.highestOneBit(countMax) * 4];
-        idBytes = new byte[(int) Math.max(ID_BYTES_LEAST, Math.min(Integer.MAX_VALUE - 8, (long) ID_BYTES * countMax))];
+        idBytes = new byte[(int) Math.max(ID_BYTES_MIN, Math.min(Integer.MAX_VALUE - 8, (long) ID_BYTES * countMax))];
         idStart = new int[countMax];
         idLength = new int[countMax];
         bucketNext = new int[countMax];
@@ -96,7 +96,7 @@ final class Tombstones {
         List<Tombstone> sorted = new ArrayList<>();
         for (int position = bucketFirst[bucket]; position != NONE; position = bucketNext[position]) {
             // A newer tombstone of the same instance may have taken the slot.
-            if (table[slotOf(hashes[position])] == position + 1 && forgottenAtNanos[position] - nowNanos > 0) {
+            if (table[slotOf(hashes[position])] == position + 1 && expiresAtNanos[position] - nowNanos > 0) {
                 sorted.add(tombstone(id(position), position, nowNanos));
             }
         }
@@ -108,7 +108,7 @@ final class Tombstones {
         forget(nowNanos);
         int position = table[slotOf(hash(id))] - 1;
         // A replicated tombstone may expire before older ones that precede it in the ring.
-        return position >= 0 && forgottenAtNanos[position] - nowNanos > 0 ? position : NONE;
+        return position >= 0 && expiresAtNanos[position] - nowNanos > 0 ? position : NONE;
     }
 
     private Tombstone tombstone(InstanceId id, int position, long nowNanos) {
@@ -116,7 +116,7 @@ final class Tombstones {
                 id,
                 generations[position],
                 ended.get(position),
-                (forgottenAtNanos[position] - nowNanos) / NANOS_PER_MILLI);
+                (expiresAtNanos[position] - nowNanos) / NANOS_PER_MILLI);
     }
 
     /** Records a deregistration up to this generation. */
@@ -143,13 +143,13 @@ final class Tombstones {
         long kept = keptMillis >= lifetimeNanos / NANOS_PER_MILLI ? lifetimeNanos : keptMillis * NANOS_PER_MILLI;
         long hash = hash(id);
         int replaced = table[slotOf(hash)] - 1;
-        long keptBefore = before == 0 || replaced < 0 ? 0 : forgottenAtNanos[replaced] - nowNanos;
+        long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
         int position = (oldest + count) % hashes.length;
         write(position, text);
         count++;
         hashes[position] = hash;
         generations[position] = newest;
-        forgottenAtNanos[position] = nowNanos + Math.max(kept, keptBefore);
+        expiresAtNanos[position] = nowNanos + Math.max(kept, keptBefore);
         ended.set(position, byLease);
         table[slotOf(hash)] = position + 1;
         chain(position, Buckets.of(id));
@@ -185,7 +185,7 @@ final class Tombstones {
 
     /** Discards expired tombstones. */
     void forget(long nowNanos) {
-        while (count > 0 && forgottenAtNanos[oldest] - nowNanos <= 0) {
+        while (count > 0 && expiresAtNanos[oldest] - nowNanos <= 0) {
             forgetOldest();
         }
     }

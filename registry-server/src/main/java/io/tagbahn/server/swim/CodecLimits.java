@@ -17,7 +17,7 @@ public final class CodecLimits {
     static final int LIVE_MAX = 7_000;
 
     /** Most dead or departed members in a push-pull state; the most recent are sent. */
-    static final int DEAD_TOLD_MAX = 512;
+    static final int DEAD_SENT_MAX = 512;
 
     static final int CLUSTER_BYTES_MAX = 64;
     static final int ID_BYTES_MAX = 128;

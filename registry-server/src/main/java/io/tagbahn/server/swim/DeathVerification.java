@@ -25,16 +25,16 @@ final class DeathVerification {
     private static final int FAILURES_MAX = 6;
 
     /** Minimum interval between two queries to one member. */
-    private static final Duration APART = Duration.ofMillis(250);
+    private static final Duration QUERY_INTERVAL = Duration.ofMillis(250);
 
     private final LocalMember self;
     private final MemberTable table;
     private final Outbox outbox;
     private final String cluster;
     private final long timeoutNanos;
-    private final Map<String, Question> questions = new LinkedHashMap<>();
+    private final Map<String, Query> queries = new LinkedHashMap<>();
 
-    private static final class Question {
+    private static final class Query {
         /** Whether a query must be sent. */
         boolean due = true;
         /** The stream of the query in flight; 0 if there is none. */
@@ -54,24 +54,24 @@ final class DeathVerification {
     }
 
     /** Schedules a query to a member, unless this node does not consider it live. */
-    void ask(String member) {
+    void verifyWith(String member) {
         if (table.get(member).filter(MemberEntry::live).isEmpty()) {
             return;
         }
-        Question known = questions.get(member);
+        Query known = queries.get(member);
         if (known != null) {
             known.due = true;
-        } else if (questions.size() < WAITING_MAX) {
-            questions.put(member, new Question());
+        } else if (queries.size() < WAITING_MAX) {
+            queries.put(member, new Query());
         }
     }
 
     void tick(long nowNanos) {
-        Iterator<Map.Entry<String, Question>> all = questions.entrySet().iterator();
+        Iterator<Map.Entry<String, Query>> all = queries.entrySet().iterator();
         List<Long> over = new ArrayList<>();
         while (all.hasNext()) {
-            Map.Entry<String, Question> entry = all.next();
-            Question question = entry.getValue();
+            Map.Entry<String, Query> entry = all.next();
+            Query question = entry.getValue();
             if (question.atNanos > nowNanos) {
                 continue;
             }
@@ -79,7 +79,7 @@ final class DeathVerification {
                 over.add(question.stream);
             } else if (!question.due) {
                 all.remove();
-            } else if (underWay() < CONCURRENT_MAX) {
+            } else if (inFlight() < CONCURRENT_MAX) {
                 MemberEntry member = table.get(entry.getKey()).orElse(null);
                 if (member == null || !member.live()) {
                     all.remove();
@@ -94,21 +94,21 @@ final class DeathVerification {
         }
     }
 
-    private long underWay() {
-        return questions.values().stream()
+    private long inFlight() {
+        return queries.values().stream()
                 .filter(question -> question.stream != 0)
                 .count();
     }
 
-    private void open(Question question, MemberEntry member, long nowNanos) {
+    private void open(Query question, MemberEntry member, long nowNanos) {
         question.due = false;
-        question.stream = outbox.open(member.address(), new StreamMessage.DeathQuestion(cluster, self.id()));
+        question.stream = outbox.open(member.address(), new StreamMessage.DeathQuery(cluster, self.id()));
         question.atNanos = nowNanos + timeoutNanos;
     }
 
     /** Returns whether the stream belongs to a verification. */
-    boolean isAsked(long stream) {
-        return stream != 0 && questions.values().stream().anyMatch(question -> question.stream == stream);
+    boolean ownsStream(long stream) {
+        return stream != 0 && queries.values().stream().anyMatch(question -> question.stream == stream);
     }
 
     /**
@@ -117,15 +117,15 @@ final class DeathVerification {
      */
     OptionalLong answered(long stream, StreamMessage reply, long nowNanos) {
         outbox.add(new Effect.CloseStream(stream));
-        if (!(reply instanceof StreamMessage.DeathAnswer answer)) {
+        if (!(reply instanceof StreamMessage.DeathReply answer)) {
             failed(stream, nowNanos);
             return OptionalLong.empty();
         }
-        for (Question question : questions.values()) {
+        for (Query question : queries.values()) {
             if (question.stream == stream) {
                 question.stream = 0;
                 question.failures = 0;
-                question.atNanos = nowNanos + APART.toNanos();
+                question.atNanos = nowNanos + QUERY_INTERVAL.toNanos();
             }
         }
         return answer.incarnation();
@@ -133,12 +133,12 @@ final class DeathVerification {
 
     /** Handles a failed stream and returns whether it belonged to a verification. */
     boolean failed(long stream, long nowNanos) {
-        for (Question question : questions.values()) {
+        for (Query question : queries.values()) {
             if (stream != 0 && question.stream == stream) {
                 question.stream = 0;
                 question.failures = Math.min(FAILURES_MAX, question.failures + 1);
                 question.due |= question.failures < FAILURES_MAX;
-                question.atNanos = nowNanos + (APART.toNanos() << question.failures);
+                question.atNanos = nowNanos + (QUERY_INTERVAL.toNanos() << question.failures);
                 return true;
             }
         }
@@ -147,8 +147,8 @@ final class DeathVerification {
 
     long nextNanos() {
         long next = Long.MAX_VALUE;
-        boolean room = underWay() < CONCURRENT_MAX;
-        for (Question question : questions.values()) {
+        boolean room = inFlight() < CONCURRENT_MAX;
+        for (Query question : queries.values()) {
             if (room || question.stream != 0) {
                 next = Math.min(next, question.atNanos);
             }

@@ -8,10 +8,10 @@ import java.time.Duration;
  *
  * @param interval time between the exchanges that this member starts
  * @param concurrentMax most concurrent exchanges started by this member
- * @param wishesMax most addresses queued for an exchange
+ * @param pendingMax most addresses queued for an exchange
  * @param timeout time after which an exchange fails
  */
-public record ExchangeConfig(Duration interval, int concurrentMax, int wishesMax, Duration timeout) {
+public record ExchangeConfig(Duration interval, int concurrentMax, int pendingMax, Duration timeout) {
 
     public static final ExchangeConfig DEFAULTS =
             new ExchangeConfig(Duration.ofSeconds(15), 2, 32, Duration.ofSeconds(3));
@@ -24,7 +24,7 @@ public record ExchangeConfig(Duration interval, int concurrentMax, int wishesMax
     public ExchangeConfig {
         Validation.range("exchange.interval", interval, Duration.ofMillis(100), Duration.ofHours(1));
         Validation.range("exchange.concurrentMax", concurrentMax, 1, 64);
-        Validation.range("exchange.wishesMax", wishesMax, 1, 10_000);
+        Validation.range("exchange.pendingMax", pendingMax, 1, 10_000);
         Validation.range("exchange.timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(5));
     }
 }

@@ -53,7 +53,7 @@ final class FailureDetector {
     private final MemberTable table;
     private final Outbox outbox;
     private final LocalHealth health;
-    private final PendingWork wishes;
+    private final PendingWork pending;
     private final RandomGenerator random;
     private final Counters counters;
     private final Map<Long, Probe> probes = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class FailureDetector {
         this.table = table;
         this.outbox = outbox;
         this.health = health;
-        this.wishes = wishes;
+        this.pending = wishes;
         this.random = random;
         this.counters = counters;
     }
@@ -97,8 +97,8 @@ final class FailureDetector {
     /** Advances the probes and returns those that failed. */
     List<FailedProbe> tick(long nowNanos) {
         List<FailedProbe> failed = advance(nowNanos);
-        while (wishes.wantsProbe() && probes.size() < config.concurrentMax()) {
-            wishes.nextProbe().flatMap(table::get).ifPresent(entry -> {
+        while (pending.hasProbe() && probes.size() < config.concurrentMax()) {
+            pending.nextProbe().flatMap(table::get).ifPresent(entry -> {
                 if (entry.live() && probes.values().stream().noneMatch(probe -> probe.target == entry)) {
                     start(entry, nowNanos);
                 }
@@ -106,7 +106,7 @@ final class FailureDetector {
         }
         if (nowNanos >= nextNanos) {
             nextNanos = nowNanos + health.scaled(config.interval().toNanos());
-            MemberEntry next = nextInTurn();
+            MemberEntry next = nextTarget();
             if (next != null && probes.size() < config.concurrentMax()) {
                 start(next, nowNanos);
             }
@@ -120,7 +120,7 @@ final class FailureDetector {
         while (iterator.hasNext()) {
             Probe probe = iterator.next();
             if (!probe.indirect && nowNanos >= probe.directUntilNanos) {
-                askOthers(probe);
+                probeIndirectly(probe);
             }
             if (nowNanos >= probe.untilNanos || probe.hopeless()) {
                 iterator.remove();
@@ -137,8 +137,8 @@ final class FailureDetector {
         return failed;
     }
 
-    private @Nullable MemberEntry nextInTurn() {
-        for (MemberEntry newcomer : wishes.newcomers()) {
+    private @Nullable MemberEntry nextTarget() {
+        for (MemberEntry newcomer : pending.newcomers()) {
             round.add(at + random.nextInt(round.size() - at + 1), newcomer);
         }
         for (int rounds = 0; rounds < 2; rounds++) {
@@ -177,11 +177,12 @@ final class FailureDetector {
         return health.scaled(config.interval().toNanos());
     }
 
-    private void askOthers(Probe probe) {
+    private void probeIndirectly(Probe probe) {
         counters.increment(SwimCounter.PROBES_INDIRECT);
         probe.indirect = true;
         MemberEntry target = probe.target;
-        List<MemberEntry> helpers = table.draw(config.indirect(), entry -> entry != target && entry.suspicion == null);
+        List<MemberEntry> helpers =
+                table.sample(config.indirect(), entry -> entry != target && entry.suspicion == null);
         for (MemberEntry helper : helpers) {
             outbox.send(helper.address(), new Message.PingReq(probe.seq, target.id(), target.address()));
         }
@@ -244,6 +245,6 @@ final class FailureDetector {
         for (Probe probe : probes.values()) {
             next = Math.min(next, probe.nextNanos());
         }
-        return wishes.wantsProbe() && probes.size() < config.concurrentMax() ? 0 : next;
+        return pending.hasProbe() && probes.size() < config.concurrentMax() ? 0 : next;
     }
 }

@@ -18,14 +18,14 @@ final class GossipQueue {
     @SuppressWarnings("ArrayRecordComponent")
     private record Item(byte[] encoded, String subject, int transmits, long order) {}
 
-    private static final Comparator<Item> LEAST_TOLD_THEN_LATEST =
+    private static final Comparator<Item> FEWEST_TRANSMITS_THEN_LATEST =
             Comparator.comparingInt(Item::transmits).thenComparing(Item::order, Comparator.reverseOrder());
 
-    private static final int MISFITS_MAX = 4;
+    private static final int SKIPS_MAX = 4;
 
     private final int claimsMax;
     private final Counters counters;
-    private final TreeSet<Item> items = new TreeSet<>(LEAST_TOLD_THEN_LATEST);
+    private final TreeSet<Item> items = new TreeSet<>(FEWEST_TRANSMITS_THEN_LATEST);
     private final Map<String, Item> bySubject = new HashMap<>();
     private long nextOrder;
 
@@ -60,7 +60,7 @@ final class GossipQueue {
     }
 
     /** Returns how often the claim about this member was sent, or {@code transmitsMax} if none is queued. */
-    int told(String subject, int transmitsMax) {
+    int transmitCount(String subject, int transmitsMax) {
         Item item = bySubject.get(subject);
         return item == null ? transmitsMax : item.transmits();
     }
@@ -77,7 +77,7 @@ final class GossipQueue {
             if (item.encoded().length <= rest) {
                 taken.add(item);
                 rest -= item.encoded().length;
-            } else if (++misfits == MISFITS_MAX) {
+            } else if (++misfits == SKIPS_MAX) {
                 break; // Searching further costs more than the remaining space is worth.
             }
         }

@@ -28,7 +28,7 @@ final class Joiner {
     private final List<String> seeds;
     private final List<HostPort> remembered;
     private final Outbox outbox;
-    private final PendingWork wishes;
+    private final PendingWork pending;
     private final RandomGenerator random;
     private final Set<HostPort> tried = new HashSet<>();
     private List<HostPort> candidates = new ArrayList<>();
@@ -37,7 +37,7 @@ final class Joiner {
     private long amongJoinersAtNanos = Long.MAX_VALUE;
     private long aloneAtNanos = Long.MAX_VALUE;
     private long nextNanos = Long.MAX_VALUE;
-    private long pauseNanos;
+    private long backoffNanos;
 
     Joiner(
             JoinConfig config,
@@ -52,9 +52,9 @@ final class Joiner {
         this.seeds = List.copyOf(seeds);
         this.remembered = List.copyOf(remembered);
         this.outbox = outbox;
-        this.wishes = wishes;
+        this.pending = wishes;
         this.random = random;
-        this.pauseNanos = config.retryMin().toNanos();
+        this.backoffNanos = config.retryMin().toNanos();
     }
 
     void begin(long nowNanos) {
@@ -68,7 +68,7 @@ final class Joiner {
         if (!candidates.isEmpty()) {
             nextNanos = nowNanos;
         } else if (seeds.isEmpty()) {
-            alone();
+            startAlone();
         }
     }
 
@@ -79,7 +79,7 @@ final class Joiner {
         boolean first = candidates.isEmpty();
         candidates(addresses);
         if (candidates.isEmpty() && addresses.contains(self.node().gossip())) {
-            alone(); // The only seed is this node itself.
+            startAlone(); // The only seed is this node itself.
         } else if (first && !candidates.isEmpty()) {
             nextNanos = nowNanos;
         }
@@ -94,37 +94,37 @@ final class Joiner {
     }
 
     /** Records that a node responded or pushed its state. */
-    void met(HostPort address, boolean joining) {
+    void onContact(HostPort address, boolean joining) {
         if (!self.joining()) {
             return;
         }
         if (!joining) {
-            belongs();
+            finishJoin();
             return;
         }
         metJoiner = true;
-        goOn(address);
+        tryNext(address);
     }
 
     /** Records that an address refused the connection. An address that merely times out is retried instead. */
-    void missed(HostPort address) {
+    void onRefused(HostPort address) {
         if (self.joining()) {
-            goOn(address);
+            tryNext(address);
         }
     }
 
-    private void goOn(HostPort from) {
+    private void tryNext(HostPort from) {
         tried.add(from);
         Optional<HostPort> next =
                 candidates.stream().filter(each -> !tried.contains(each)).findFirst();
         if (next.isPresent()) {
-            wishes.exchange(next.get());
+            pending.exchange(next.get());
         } else if (metJoiner) {
-            belongs();
+            finishJoin();
         }
     }
 
-    private void belongs() {
+    private void finishJoin() {
         self.enter(LocalMember.Phase.MEMBER);
         outbox.add(new Effect.Joined(false));
     }
@@ -134,7 +134,7 @@ final class Joiner {
             return;
         }
         if (metJoiner && nowNanos >= amongJoinersAtNanos) {
-            belongs();
+            finishJoin();
             return;
         }
         if (nowNanos >= aloneAtNanos) {
@@ -142,21 +142,21 @@ final class Joiner {
                     "member {} reached no other node within {}; starting a new cluster",
                     self.id(),
                     config.aloneAfter());
-            alone();
+            startAlone();
             return;
         }
         for (int i = 0; i < Math.min(2, candidates.size()); i++) {
-            wishes.exchange(candidates.get(at++ % candidates.size()));
+            pending.exchange(candidates.get(at++ % candidates.size()));
         }
         if (!seeds.isEmpty()) {
             outbox.add(new Effect.ResolveSeeds(seeds));
         }
         // Jitter keeps nodes that start together from retrying together.
-        nextNanos = nowNanos + pauseNanos / 2 + random.nextLong(pauseNanos / 2 + 1);
-        pauseNanos = Math.min(2 * pauseNanos, config.retryMax().toNanos());
+        nextNanos = nowNanos + backoffNanos / 2 + random.nextLong(backoffNanos / 2 + 1);
+        backoffNanos = Math.min(2 * backoffNanos, config.retryMax().toNanos());
     }
 
-    private void alone() {
+    private void startAlone() {
         self.enter(LocalMember.Phase.MEMBER);
         outbox.add(new Effect.Joined(true));
     }

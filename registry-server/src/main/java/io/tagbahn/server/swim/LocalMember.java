@@ -49,7 +49,7 @@ final class LocalMember {
     }
 
     /** Returns whether this node is joining or has joined. */
-    boolean takesPart() {
+    boolean isActive() {
         return phase == Phase.JOINING || phase == Phase.MEMBER;
     }
 

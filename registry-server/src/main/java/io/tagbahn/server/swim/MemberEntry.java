@@ -18,7 +18,7 @@ final class MemberEntry {
     Suspicion suspicion;
 
     /** The highest incarnation at which this node considered the member dead; -1 if it never did. */
-    long heldDeadUpTo = -1;
+    long declaredDeadUpTo = -1;
 
     /** Whether the member is only remembered and no longer appears in the member list. */
     boolean forgotten;

@@ -106,7 +106,7 @@ final class MemberTable {
     }
 
     /** Picks up to {@code count} distinct live members at random. */
-    List<MemberEntry> draw(int count, Predicate<MemberEntry> fit) {
+    List<MemberEntry> sample(int count, Predicate<MemberEntry> fit) {
         List<MemberEntry> drawn = new ArrayList<>(count);
         int size = liveList.size();
         if (size <= 3 * count) {

@@ -36,8 +36,8 @@ final class MembershipRules {
     private final GossipQueue gossip;
     private final Outbox outbox;
     private final LocalHealth health;
-    private final PendingWork wishes;
-    private final DeathVerification inquest;
+    private final PendingWork pending;
+    private final DeathVerification verification;
     private final RandomGenerator random;
     private final Counters counters;
     private long version;
@@ -61,8 +61,8 @@ final class MembershipRules {
         this.gossip = gossip;
         this.outbox = outbox;
         this.health = health;
-        this.wishes = wishes;
-        this.inquest = inquest;
+        this.pending = wishes;
+        this.verification = inquest;
         this.random = random;
         this.counters = counters;
     }
@@ -83,11 +83,11 @@ final class MembershipRules {
      * @param sender id of the member that sent it
      * @param from the sender's address
      */
-    void hear(Claim claim, String sender, HostPort from, long nowNanos) {
+    void apply(Claim claim, String sender, HostPort from, long nowNanos) {
         if (claim.subject().equals(self.id()) && !(claim instanceof Claim.Alive)) {
-            if (claim instanceof Claim.Dead dead && isNews(dead.incarnation())) {
-                inquest.ask(dead.accuser());
-                inquest.ask(sender);
+            if (claim instanceof Claim.Dead dead && isNewDeath(dead.incarnation())) {
+                verification.verifyWith(dead.accuser());
+                verification.verifyWith(sender);
             }
             refute(claim.incarnation(), from);
         } else if (claim instanceof Claim.Alive alive) {
@@ -123,13 +123,13 @@ final class MembershipRules {
         if (entry.live() && !entry.address().equals(claim.node().gossip())) {
             // Id conflict: the current holder keeps the id unless it turns out to be dead.
             counters.increment(SwimCounter.IDENTITIES_REFUSED);
-            wishes.probe(entry.id());
+            pending.probe(entry.id());
             return;
         }
         if (claim.incarnation() > entry.incarnation) {
             if (entry.live() && claim.incarnation() - entry.incarnation > INCARNATION_JUMP_MAX) {
                 counters.increment(SwimCounter.CLAIMS_REFUSED);
-            } else if (entry.live() || roomFor(claim)) {
+            } else if (entry.live() || hasCapacityFor(claim)) {
                 accept(claim, entry, nowNanos);
             }
         } else if (subject.isPresent() && outdated(claim, entry)) {
@@ -144,18 +144,18 @@ final class MembershipRules {
     }
 
     private void aliveSelf(Claim.Alive claim) {
-        if (!self.takesPart() || claim.incarnation() < self.incarnation()) {
+        if (!self.isActive() || claim.incarnation() < self.incarnation()) {
             return;
         }
         if (!claim.node().gossip().equals(self.node().gossip())) {
             // Another process may have this node's id. Only a direct exchange with it can settle that.
-            wishes.exchange(claim.node().gossip());
+            pending.exchange(claim.node().gossip());
         } else if (claim.incarnation() > self.incarnation() || !claim.node().sameProcess(self.node())) {
-            outgrow(claim.incarnation());
+            raiseIncarnation(claim.incarnation());
         }
     }
 
-    private boolean roomFor(Claim.Alive claim) {
+    private boolean hasCapacityFor(Claim.Alive claim) {
         boolean room = table.liveCount() + 1 < config.membersMax();
         if (!room) {
             counters.increment(SwimCounter.MEMBERS_REFUSED);
@@ -165,11 +165,11 @@ final class MembershipRules {
     }
 
     private void admit(Claim.Alive claim, long nowNanos) {
-        if (!roomFor(claim)) {
+        if (!hasCapacityFor(claim)) {
             return;
         }
         MemberEntry entry = new MemberEntry(claim.node(), claim.incarnation(), MemberState.ALIVE, nowNanos);
-        welcome(claim, entry, Optional.empty(), false, nowNanos);
+        markAlive(claim, entry, Optional.empty(), false, nowNanos);
     }
 
     private void accept(Claim.Alive claim, MemberEntry entry, long nowNanos) {
@@ -186,14 +186,14 @@ final class MembershipRules {
         }
         entry.state = MemberState.ALIVE;
         entry.sinceNanos = nowNanos;
-        welcome(claim, entry, Optional.of(before), restarted, nowNanos);
+        markAlive(claim, entry, Optional.of(before), restarted, nowNanos);
     }
 
-    private void welcome(
+    private void markAlive(
             Claim.Alive claim, MemberEntry entry, Optional<MemberState> before, boolean restarted, long nowNanos) {
         Optional<MemberEntry> occupant = table.liveAt(entry.address()).filter(other -> other != entry);
         if (entry.liveIndex < 0) {
-            wishes.welcome(entry);
+            pending.addNewcomer(entry);
         }
         table.place(entry);
         gossip.put(claim);
@@ -230,7 +230,7 @@ final class MembershipRules {
         if (entry.suspicion == null) {
             suspect(entry, claim, nowNanos);
             if (random.nextDouble() < CHECKERS / members()) {
-                wishes.probe(entry.id());
+                pending.probe(entry.id());
             }
         } else {
             confirm(entry, entry.suspicion, claim);
@@ -282,7 +282,7 @@ final class MembershipRules {
     private void left(Claim.Left claim, long nowNanos) {
         MemberEntry entry = table.get(claim.subject()).orElse(null);
         if (entry != null && entry.state != MemberState.LEFT && claim.incarnation() >= entry.incarnation) {
-            bury(entry, MemberState.LEFT, claim, nowNanos);
+            markGone(entry, MemberState.LEFT, claim, nowNanos);
         }
     }
 
@@ -295,17 +295,17 @@ final class MembershipRules {
             }
         }
         for (MemberEntry entry : expired) {
-            bury(entry, MemberState.DEAD, new Claim.Dead(entry.id(), entry.incarnation, self.id()), nowNanos);
+            markGone(entry, MemberState.DEAD, new Claim.Dead(entry.id(), entry.incarnation, self.id()), nowNanos);
         }
     }
 
-    private void bury(MemberEntry entry, MemberState state, Claim claim, long nowNanos) {
+    private void markGone(MemberEntry entry, MemberState state, Claim claim, long nowNanos) {
         MemberState before = entry.state;
         entry.state = state;
         entry.incarnation = claim.incarnation();
         entry.sinceNanos = nowNanos;
         if (state == MemberState.DEAD) {
-            entry.heldDeadUpTo = Math.max(entry.heldDeadUpTo, claim.incarnation());
+            entry.declaredDeadUpTo = Math.max(entry.declaredDeadUpTo, claim.incarnation());
         }
         table.place(entry);
         gossip.put(claim);
@@ -337,10 +337,10 @@ final class MembershipRules {
     /**
      * Merges a member list received on a stream that this node opened. A death reported there needs no verification.
      */
-    void mergeAnswer(List<StateEntry> entries, String sender, HostPort from, long nowNanos) {
+    void mergeReply(List<StateEntry> entries, String sender, HostPort from, long nowNanos) {
         for (StateEntry entry : entries) {
             if (entry.state() == MemberState.DEAD && entry.node().id().equals(self.id())) {
-                heldDead(entry.incarnation());
+                onDeclaredDead(entry.incarnation());
             }
         }
         merge(entries, sender, from, nowNanos);
@@ -355,15 +355,15 @@ final class MembershipRules {
                 case ALIVE, JOINING -> alive(new Claim.Alive(entry.node(), incarnation), Optional.empty(), nowNanos);
                 case SUSPECT -> {
                     alive(new Claim.Alive(entry.node(), incarnation), Optional.empty(), nowNanos);
-                    hear(new Claim.Suspect(id, incarnation, sender, Evidence.SILENT), sender, from, nowNanos);
+                    apply(new Claim.Suspect(id, incarnation, sender, Evidence.SILENT), sender, from, nowNanos);
                 }
                 case DEAD, LEFT -> {
                     if (table.get(id).isEmpty() && !id.equals(self.id())) {
                         remember(entry, nowNanos);
                     } else if (entry.state() == MemberState.DEAD) {
-                        hear(new Claim.Dead(id, incarnation, sender), sender, from, nowNanos);
+                        apply(new Claim.Dead(id, incarnation, sender), sender, from, nowNanos);
                     } else {
-                        hear(new Claim.Left(id, incarnation), sender, from, nowNanos);
+                        apply(new Claim.Left(id, incarnation), sender, from, nowNanos);
                     }
                 }
             }
@@ -375,34 +375,34 @@ final class MembershipRules {
         MemberEntry entry = new MemberEntry(gone.node(), gone.incarnation(), gone.state(), nowNanos);
         entry.forgotten = true;
         if (gone.state() == MemberState.DEAD) {
-            entry.heldDeadUpTo = gone.incarnation();
+            entry.declaredDeadUpTo = gone.incarnation();
         }
         table.place(entry);
     }
 
     /** Returns whether a reported death of this node is plausible and not yet known. */
-    private boolean isNews(long incarnation) {
+    private boolean isNewDeath(long incarnation) {
         boolean plausible = incarnation - self.incarnation() <= INCARNATION_JUMP_MAX;
-        return self.takesPart() && plausible && incarnation > deadUpTo;
+        return self.isActive() && plausible && incarnation > deadUpTo;
     }
 
     /**
      * Handles a first-hand report that this node was declared dead. Emits one effect per incarnation, as many members
      * report the same.
      */
-    void heldDead(long incarnation) {
-        if (isNews(incarnation)) {
+    void onDeclaredDead(long incarnation) {
+        if (isNewDeath(incarnation)) {
             deadUpTo = incarnation;
             outbox.add(new Effect.TakenForDead());
             if (incarnation >= self.incarnation()) {
-                outgrow(incarnation);
+                raiseIncarnation(incarnation);
             }
         }
     }
 
     /** Refutes a claim that this node is suspect, dead or departed. */
     private void refute(long claimed, HostPort from) {
-        if (!self.takesPart()) {
+        if (!self.isActive()) {
             return;
         }
         if (claimed < self.incarnation()) {
@@ -412,10 +412,10 @@ final class MembershipRules {
         }
         counters.increment(SwimCounter.REFUTATIONS);
         health.worse(1);
-        outgrow(claimed);
+        raiseIncarnation(claimed);
     }
 
-    private void outgrow(long claimed) {
+    private void raiseIncarnation(long claimed) {
         boolean plausible = self.joining() || claimed - self.incarnation() <= INCARNATION_JUMP_MAX;
         if (plausible && self.raiseAbove(claimed)) {
             outbox.add(new Effect.PersistIncarnation(self.incarnation()));
@@ -428,7 +428,7 @@ final class MembershipRules {
     /** Replaces this node's record and gossips it with a higher incarnation. */
     void describe(NodeRecord node) {
         self.describe(node);
-        outgrow(self.incarnation());
+        raiseIncarnation(self.incarnation());
     }
 
     /** Removes a dead or departed member from the member list; it is still remembered. */

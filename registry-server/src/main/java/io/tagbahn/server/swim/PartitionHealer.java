@@ -14,20 +14,20 @@ import java.util.random.RandomGenerator;
 final class PartitionHealer {
 
     /** A member that is alone looks up the seeds this many times as often. */
-    private static final int ALONE_HASTE = 6;
+    private static final int ALONE_SPEEDUP = 6;
 
-    private static final int PEERS_KEPT_MAX = 64;
-    private static final long PEERS_KEPT_EVERY_NANOS = 1_000_000_000L;
+    private static final int PERSISTED_PEERS_MAX = 64;
+    private static final long PERSIST_INTERVAL_NANOS = 1_000_000_000L;
 
     private final HealConfig config;
     private final LocalMember self;
     private final MemberTable table;
-    private final MembershipRules ledger;
+    private final MembershipRules rules;
     private final Outbox outbox;
-    private final PendingWork wishes;
+    private final PendingWork pending;
     private final List<String> seeds;
     private final RandomGenerator random;
-    private int asked;
+    private int nextDead;
     private long peersVersion;
     private long probeAtNanos = Long.MAX_VALUE;
     private long seedsAtNanos = Long.MAX_VALUE;
@@ -45,27 +45,27 @@ final class PartitionHealer {
         this.config = config;
         this.self = self;
         this.table = table;
-        this.ledger = ledger;
+        this.rules = ledger;
         this.outbox = outbox;
-        this.wishes = wishes;
+        this.pending = wishes;
         this.seeds = List.copyOf(seeds);
         this.random = random;
     }
 
     void begin(long nowNanos) {
         probeAtNanos = nowNanos + random.nextLong(config.interval().toNanos());
-        seedsAtNanos = nowNanos + config.seedInterval().toNanos() / ALONE_HASTE;
-        peersAtNanos = nowNanos + PEERS_KEPT_EVERY_NANOS;
+        seedsAtNanos = nowNanos + config.seedInterval().toNanos() / ALONE_SPEEDUP;
+        peersAtNanos = nowNanos + PERSIST_INTERVAL_NANOS;
     }
 
     void tick(long nowNanos) {
         if (nowNanos >= probeAtNanos) {
             probeAtNanos = nowNanos + config.interval().toNanos();
             forget(nowNanos);
-            askDead();
+            probeDead();
         }
         if (nowNanos >= seedsAtNanos) {
-            long interval = config.seedInterval().toNanos() / (table.liveCount() == 0 ? ALONE_HASTE : 1);
+            long interval = config.seedInterval().toNanos() / (table.liveCount() == 0 ? ALONE_SPEEDUP : 1);
             seedsAtNanos = nowNanos + interval / 2 + random.nextLong(interval / 2);
             if (!seeds.isEmpty()) {
                 outbox.add(new Effect.ResolveSeeds(seeds));
@@ -74,8 +74,8 @@ final class PartitionHealer {
         // Persist the first peers at once. A node that is killed before it has saved any would start a new cluster on
         // restart.
         if (nowNanos >= peersAtNanos || (peersVersion == 0 && table.liveCount() > 0)) {
-            peersAtNanos = nowNanos + PEERS_KEPT_EVERY_NANOS;
-            keepPeers();
+            peersAtNanos = nowNanos + PERSIST_INTERVAL_NANOS;
+            persistPeers();
         }
     }
 
@@ -83,7 +83,7 @@ final class PartitionHealer {
         for (MemberEntry entry : table.gone()) {
             if (!entry.forgotten
                     && nowNanos - entry.sinceNanos >= config.shown().toNanos()) {
-                ledger.forget(entry);
+                rules.forget(entry);
             }
         }
         table.forgetGone(nowNanos - config.remembered().toNanos());
@@ -92,7 +92,7 @@ final class PartitionHealer {
     /**
      * Probes the most recently dead member every round and the others in rotation. Members that left are not probed.
      */
-    private void askDead() {
+    private void probeDead() {
         List<MemberEntry> dead = new ArrayList<>();
         for (MemberEntry entry : table.gone()) {
             if (entry.state == MemberState.DEAD) {
@@ -100,7 +100,7 @@ final class PartitionHealer {
             }
         }
         for (int i = 0; i < Math.min(config.probes(), dead.size()); i++) {
-            MemberEntry entry = dead.get(i == 0 ? dead.size() - 1 : asked++ % dead.size());
+            MemberEntry entry = dead.get(i == 0 ? dead.size() - 1 : nextDead++ % dead.size());
             // The ping carries the death claim, so a member that is alive refutes it and rejoins.
             outbox.send(
                     entry.address(), new Message.Ping(random.nextLong() >>> 16, entry.id()), entry.claim(self.id()));
@@ -113,19 +113,21 @@ final class PartitionHealer {
         strangers.removeIf(address ->
                 address.equals(self.node().gossip()) || table.liveAt(address).isPresent());
         if (!strangers.isEmpty()) {
-            wishes.exchange(strangers.get(random.nextInt(strangers.size())));
+            pending.exchange(strangers.get(random.nextInt(strangers.size())));
         }
     }
 
-    private void keepPeers() {
-        if (ledger.version() == peersVersion || table.liveCount() == 0) {
+    private void persistPeers() {
+        if (rules.version() == peersVersion || table.liveCount() == 0) {
             return; // An empty list must not overwrite the addresses of a cluster that is only unreachable.
         }
-        peersVersion = ledger.version();
+        peersVersion = rules.version();
         List<MemberEntry> kept = new ArrayList<>(table.live());
         Shuffle.shuffle(kept, random);
-        outbox.add(new Effect.PersistPeers(
-                kept.stream().limit(PEERS_KEPT_MAX).map(MemberEntry::address).toList()));
+        outbox.add(new Effect.PersistPeers(kept.stream()
+                .limit(PERSISTED_PEERS_MAX)
+                .map(MemberEntry::address)
+                .toList()));
     }
 
     long nextNanos() {

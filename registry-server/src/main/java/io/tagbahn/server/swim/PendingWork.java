@@ -24,7 +24,7 @@ final class PendingWork {
     }
 
     /** Queues a new member for the current probe round. The number of members bounds this queue. */
-    void welcome(MemberEntry newcomer) {
+    void addNewcomer(MemberEntry newcomer) {
         newcomers.add(newcomer);
     }
 
@@ -49,11 +49,11 @@ final class PendingWork {
         }
     }
 
-    boolean wantsProbe() {
+    boolean hasProbe() {
         return !probes.isEmpty();
     }
 
-    boolean wantsExchange() {
+    boolean hasExchange() {
         return !exchanges.isEmpty();
     }
 

@@ -25,20 +25,20 @@ final class PushPull {
     private record Exchange(HostPort to, long untilNanos) {}
 
     /** Most members notified directly, in addition to gossip, when this node leaves or changes its metadata. */
-    static final int TOLD_DIRECTLY_MAX = 32;
+    static final int NOTIFIED_DIRECTLY_MAX = 32;
 
     private static final Logger log = LoggerFactory.getLogger(PushPull.class);
 
     private final SwimConfig config;
     private final LocalMember self;
     private final MemberTable table;
-    private final MembershipRules ledger;
+    private final MembershipRules rules;
     private final Outbox outbox;
-    private final PendingWork wishes;
+    private final PendingWork pending;
     private final Joiner joiner;
     private final RandomGenerator random;
     private final Counters counters;
-    private final Map<Long, Exchange> underWay = new LinkedHashMap<>();
+    private final Map<Long, Exchange> inFlight = new LinkedHashMap<>();
     private long nextNanos = Long.MAX_VALUE;
 
     PushPull(
@@ -54,9 +54,9 @@ final class PushPull {
         this.config = config;
         this.self = self;
         this.table = table;
-        this.ledger = ledger;
+        this.rules = ledger;
         this.outbox = outbox;
-        this.wishes = wishes;
+        this.pending = wishes;
         this.joiner = joiner;
         this.random = random;
         this.counters = counters;
@@ -68,7 +68,7 @@ final class PushPull {
 
     void tick(long nowNanos) {
         List<Long> over = new ArrayList<>();
-        underWay.forEach((stream, exchange) -> {
+        inFlight.forEach((stream, exchange) -> {
             if (exchange.untilNanos() <= nowNanos) {
                 over.add(stream);
             }
@@ -81,35 +81,35 @@ final class PushPull {
             // Jitter spreads out members that started together.
             long interval = config.exchange().interval().toNanos();
             nextNanos = nowNanos + interval - interval / 8 + random.nextLong(interval / 4);
-            table.draw(1, entry -> true).forEach(entry -> wishes.exchange(entry.address()));
+            table.sample(1, entry -> true).forEach(entry -> pending.exchange(entry.address()));
         }
-        while (wishes.wantsExchange() && underWay.size() < config.exchange().concurrentMax()) {
-            wishes.nextExchange().ifPresent(address -> open(address, nowNanos));
+        while (pending.hasExchange() && inFlight.size() < config.exchange().concurrentMax()) {
+            pending.nextExchange().ifPresent(address -> open(address, nowNanos));
         }
     }
 
     private void open(HostPort address, long nowNanos) {
         if (address.equals(self.node().gossip())
-                || underWay.values().stream().anyMatch(exchange -> exchange.to().equals(address))) {
+                || inFlight.values().stream().anyMatch(exchange -> exchange.to().equals(address))) {
             return;
         }
         counters.increment(SwimCounter.EXCHANGES);
         StreamMessage.Request request =
                 new StreamMessage.Request(config.cluster(), self.claim(), self.joining(), table.digest(self.claim()));
         long stream = outbox.open(address, request);
-        underWay.put(
+        inFlight.put(
                 stream,
                 new Exchange(address, nowNanos + config.exchange().timeout().toNanos()));
     }
 
     boolean failed(long stream, StreamFailure why) {
-        Exchange exchange = underWay.remove(stream);
+        Exchange exchange = inFlight.remove(stream);
         if (exchange == null) {
             return false;
         }
         counters.increment(SwimCounter.EXCHANGES_FAILED);
         if (why == StreamFailure.REFUSED) {
-            joiner.missed(exchange.to());
+            joiner.onRefused(exchange.to());
         }
         return true;
     }
@@ -121,18 +121,18 @@ final class PushPull {
         } else if (message instanceof StreamMessage.Push push) {
             String sender = push.self().subject();
             if (!sender.equals(self.id())) {
-                ledger.alive(push.self(), Optional.empty(), nowNanos);
-                ledger.merge(push.entries(), sender, from, nowNanos);
-                joiner.met(push.self().node().gossip(), push.joining());
+                rules.alive(push.self(), Optional.empty(), nowNanos);
+                rules.merge(push.entries(), sender, from, nowNanos);
+                joiner.onContact(push.self().node().gossip(), push.joining());
             }
         } else if (message instanceof StreamMessage.StreamPing ping
                 && ping.target().equals(self.id())) {
             outbox.reply(new StreamMessage.StreamAck(config.cluster(), self.id()));
-        } else if (message instanceof StreamMessage.DeathQuestion question) {
+        } else if (message instanceof StreamMessage.DeathQuery question) {
             long heldDeadUpTo = table.get(question.sender())
-                    .map(entry -> entry.heldDeadUpTo)
+                    .map(entry -> entry.declaredDeadUpTo)
                     .orElse(-1L);
-            outbox.reply(new StreamMessage.DeathAnswer(
+            outbox.reply(new StreamMessage.DeathReply(
                     config.cluster(), heldDeadUpTo < 0 ? OptionalLong.empty() : OptionalLong.of(heldDeadUpTo)));
         }
     }
@@ -148,16 +148,16 @@ final class PushPull {
                 && held.live()
                 && !held.address().equals(requester.node().gossip())) {
             counters.increment(SwimCounter.IDENTITIES_REFUSED);
-            wishes.probe(held.id());
+            pending.probe(held.id());
             outbox.reply(
                     new StreamMessage.Taken(config.cluster(), new Claim.Alive(held.node, held.incarnation), false));
             return;
         }
-        ledger.alive(requester, Optional.empty(), nowNanos);
+        rules.alive(requester, Optional.empty(), nowNanos);
         if (request.digest() == table.digest(self.claim())) {
             outbox.reply(new StreamMessage.Same(config.cluster(), self.claim(), self.joining()));
         } else {
-            outbox.reply(new StreamMessage.Whole(config.cluster(), self.claim(), self.joining(), list()));
+            outbox.reply(new StreamMessage.FullState(config.cluster(), self.claim(), self.joining(), list()));
         }
     }
 
@@ -189,27 +189,27 @@ final class PushPull {
     private void stepDown(HostPort holder) {
         if (self.joining()) {
             outbox.add(new Effect.IdentityTaken(holder, false));
-        } else if (self.takesPart()) {
+        } else if (self.isActive()) {
             log.warn("node id {} is in use by {}; leaving the cluster", self.id(), holder);
             self.enter(LocalMember.Phase.STOPPED);
             Claim.Left left = new Claim.Left(self.id(), self.incarnation());
-            table.draw(TOLD_DIRECTLY_MAX, entry -> true).forEach(entry -> outbox.send(entry.address(), left));
+            table.sample(NOTIFIED_DIRECTLY_MAX, entry -> true).forEach(entry -> outbox.send(entry.address(), left));
             outbox.add(new Effect.IdentityTaken(holder, true));
         }
     }
 
     /** Handles a reply and returns whether the stream belongs to an exchange. */
     boolean answered(long stream, StreamMessage reply, long nowNanos) {
-        Exchange exchange = underWay.remove(stream);
+        Exchange exchange = inFlight.remove(stream);
         if (exchange == null) {
             return false;
         }
-        if (reply instanceof StreamMessage.Whole whole
+        if (reply instanceof StreamMessage.FullState whole
                 && !whole.self().subject().equals(self.id())) {
             String sender = whole.self().subject();
-            ledger.alive(whole.self(), Optional.empty(), nowNanos);
-            ledger.mergeAnswer(whole.entries(), sender, exchange.to(), nowNanos);
-            joiner.met(exchange.to(), whole.joining());
+            rules.alive(whole.self(), Optional.empty(), nowNanos);
+            rules.mergeReply(whole.entries(), sender, exchange.to(), nowNanos);
+            joiner.onContact(exchange.to(), whole.joining());
             List<StateEntry> lacking = lacking(whole);
             if (!lacking.isEmpty()) {
                 outbox.push(stream, new StreamMessage.Push(config.cluster(), self.claim(), self.joining(), lacking));
@@ -217,8 +217,8 @@ final class PushPull {
             }
         } else if (reply instanceof StreamMessage.Same same
                 && !same.self().subject().equals(self.id())) {
-            ledger.alive(same.self(), Optional.empty(), nowNanos);
-            joiner.met(exchange.to(), same.joining());
+            rules.alive(same.self(), Optional.empty(), nowNanos);
+            joiner.onContact(exchange.to(), same.joining());
         } else if (reply instanceof StreamMessage.Taken taken
                 && taken.holder().subject().equals(self.id())) {
             taken(taken, exchange);
@@ -232,7 +232,7 @@ final class PushPull {
         if (self.joining() || (holder.equals(exchange.to()) && outranks(taken.holder(), taken.joining()))) {
             stepDown(holder);
         } else {
-            wishes.exchange(holder);
+            pending.exchange(holder);
         }
     }
 
@@ -241,7 +241,7 @@ final class PushPull {
         for (MemberEntry entry : table.live()) {
             entries.add(entry.stateEntry());
         }
-        int skipped = table.gone().size() - CodecLimits.DEAD_TOLD_MAX;
+        int skipped = table.gone().size() - CodecLimits.DEAD_SENT_MAX;
         for (MemberEntry entry : table.gone()) {
             if (skipped-- <= 0) {
                 entries.add(entry.stateEntry());
@@ -250,7 +250,7 @@ final class PushPull {
         return entries;
     }
 
-    private List<StateEntry> lacking(StreamMessage.Whole whole) {
+    private List<StateEntry> lacking(StreamMessage.FullState whole) {
         Map<String, StateEntry> theirs = new HashMap<>();
         whole.entries().forEach(entry -> theirs.put(entry.node().id(), entry));
         List<StateEntry> lacking = new ArrayList<>(list());
@@ -275,10 +275,10 @@ final class PushPull {
 
     long nextNanos() {
         long next = nextNanos;
-        for (Exchange exchange : underWay.values()) {
+        for (Exchange exchange : inFlight.values()) {
             next = Math.min(next, exchange.untilNanos());
         }
-        boolean room = underWay.size() < config.exchange().concurrentMax();
-        return room && wishes.wantsExchange() ? 0 : next;
+        boolean room = inFlight.size() < config.exchange().concurrentMax();
+        return room && pending.hasExchange() ? 0 : next;
     }
 }

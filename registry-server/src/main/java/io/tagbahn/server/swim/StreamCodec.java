@@ -13,13 +13,13 @@ final class StreamCodec {
 
     private static final int REQUEST = 1;
     private static final int SAME = 2;
-    private static final int WHOLE = 3;
+    private static final int FULL_STATE = 3;
     private static final int PUSH = 4;
     private static final int TAKEN = 5;
     private static final int PING = 6;
     private static final int ACK = 7;
-    private static final int DEATH_QUESTION = 8;
-    private static final int DEATH_ANSWER = 9;
+    private static final int DEATH_QUERY = 8;
+    private static final int DEATH_REPLY = 9;
 
     private static final int CLUSTER = 1;
     private static final int SELF = 2;
@@ -28,7 +28,7 @@ final class StreamCodec {
     private static final int ENTRY = 5;
     private static final int SENDER = 6;
     private static final int TARGET = 7;
-    private static final int HELD_DEAD = 8;
+    private static final int DECLARED_DEAD = 8;
 
     private StreamCodec() {}
 
@@ -41,8 +41,8 @@ final class StreamCodec {
                     .field(DIGEST, request.digest() & Long.MAX_VALUE);
         } else if (message instanceof StreamMessage.Same same) {
             out.octet(SAME).field(SELF, RecordCodec.encode(same.self())).field(JOINING, same.joining() ? 1 : 0);
-        } else if (message instanceof StreamMessage.Whole whole) {
-            out.octet(WHOLE).field(SELF, RecordCodec.encode(whole.self())).field(JOINING, whole.joining() ? 1 : 0);
+        } else if (message instanceof StreamMessage.FullState whole) {
+            out.octet(FULL_STATE).field(SELF, RecordCodec.encode(whole.self())).field(JOINING, whole.joining() ? 1 : 0);
             entries(out, whole.entries());
         } else if (message instanceof StreamMessage.Push push) {
             out.octet(PUSH).field(SELF, RecordCodec.encode(push.self())).field(JOINING, push.joining() ? 1 : 0);
@@ -53,12 +53,12 @@ final class StreamCodec {
             out.octet(PING).field(SENDER, ping.sender()).field(TARGET, ping.target());
         } else if (message instanceof StreamMessage.StreamAck ack) {
             out.octet(ACK).field(TARGET, ack.target());
-        } else if (message instanceof StreamMessage.DeathQuestion question) {
-            out.octet(DEATH_QUESTION).field(SENDER, question.sender());
-        } else if (message instanceof StreamMessage.DeathAnswer answer) {
-            out.octet(DEATH_ANSWER);
+        } else if (message instanceof StreamMessage.DeathQuery question) {
+            out.octet(DEATH_QUERY).field(SENDER, question.sender());
+        } else if (message instanceof StreamMessage.DeathReply answer) {
+            out.octet(DEATH_REPLY);
             if (answer.incarnation().isPresent()) {
-                out.field(HELD_DEAD, answer.incarnation().getAsLong());
+                out.field(DECLARED_DEAD, answer.incarnation().getAsLong());
             }
         } else {
             throw new IllegalArgumentException("cannot encode " + message);
@@ -96,8 +96,8 @@ final class StreamCodec {
             case REQUEST ->
                 new StreamMessage.Request(cluster, RecordCodec.alive(body.part(SELF)), joining, body.number(DIGEST));
             case SAME -> new StreamMessage.Same(cluster, RecordCodec.alive(body.part(SELF)), joining);
-            case WHOLE ->
-                new StreamMessage.Whole(
+            case FULL_STATE ->
+                new StreamMessage.FullState(
                         cluster, RecordCodec.alive(body.part(SELF)), joining, RecordCodec.entries(body.repeated()));
             case PUSH ->
                 new StreamMessage.Push(
@@ -105,11 +105,13 @@ final class StreamCodec {
             case TAKEN -> new StreamMessage.Taken(cluster, RecordCodec.alive(body.part(SELF)), joining);
             case PING -> new StreamMessage.StreamPing(cluster, body.id(SENDER), body.id(TARGET));
             case ACK -> new StreamMessage.StreamAck(cluster, body.id(TARGET));
-            case DEATH_QUESTION -> new StreamMessage.DeathQuestion(cluster, body.id(SENDER));
-            case DEATH_ANSWER ->
-                new StreamMessage.DeathAnswer(
+            case DEATH_QUERY -> new StreamMessage.DeathQuery(cluster, body.id(SENDER));
+            case DEATH_REPLY ->
+                new StreamMessage.DeathReply(
                         cluster,
-                        body.has(HELD_DEAD) ? OptionalLong.of(body.incarnation(HELD_DEAD)) : OptionalLong.empty());
+                        body.has(DECLARED_DEAD)
+                                ? OptionalLong.of(body.incarnation(DECLARED_DEAD))
+                                : OptionalLong.empty());
             default -> throw new BadMessage("unknown stream message kind " + kind);
         };
     }

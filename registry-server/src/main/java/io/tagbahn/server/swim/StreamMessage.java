@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A message on a stream. A push-pull consists of a {@link Request}, its reply and, after a {@link Whole}, possibly a
+ * A message on a stream. A push-pull consists of a {@link Request}, its reply and, after a {@link FullState}, possibly a
  * {@link Push}; each side states whether it is still joining. Stream pings and death verifications are one request and
  * one reply.
  */
@@ -25,8 +25,9 @@ sealed interface StreamMessage {
     record Same(String cluster, Claim.Alive self, boolean joining) implements StreamMessage {}
 
     /** The replier's full member list. */
-    record Whole(String cluster, Claim.Alive self, boolean joining, List<StateEntry> entries) implements StreamMessage {
-        public Whole {
+    record FullState(String cluster, Claim.Alive self, boolean joining, List<StateEntry> entries)
+            implements StreamMessage {
+        public FullState {
             entries = List.copyOf(entries);
         }
     }
@@ -48,13 +49,13 @@ sealed interface StreamMessage {
     record StreamAck(String cluster, String target) implements StreamMessage {}
 
     /** Asks whether the receiver has declared the sender dead. */
-    record DeathQuestion(String cluster, String sender) implements StreamMessage {}
+    record DeathQuery(String cluster, String sender) implements StreamMessage {}
 
     /**
-     * Replies to a {@link DeathQuestion}.
+     * Replies to a {@link DeathQuery}.
      *
      * @param incarnation the highest incarnation at which the replier considered the requester dead; empty if it never
      *     did
      */
-    record DeathAnswer(String cluster, OptionalLong incarnation) implements StreamMessage {}
+    record DeathReply(String cluster, OptionalLong incarnation) implements StreamMessage {}
 }

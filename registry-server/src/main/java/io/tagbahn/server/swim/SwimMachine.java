@@ -33,12 +33,12 @@ public final class SwimMachine {
     private final MemberTable table;
     private final GossipQueue gossip;
     private final Outbox outbox;
-    private final PendingWork wishes;
-    private final DeathVerification inquest;
-    private final MembershipRules ledger;
-    private final FailureDetector prober;
+    private final PendingWork pending;
+    private final DeathVerification verification;
+    private final MembershipRules rules;
+    private final FailureDetector detector;
     private final IndirectProbes relays;
-    private final PushPull exchanger;
+    private final PushPull pushPull;
     private final Joiner joiner;
     private final PartitionHealer healer;
     private final long originNanos;
@@ -72,56 +72,56 @@ public final class SwimMachine {
         this.table = new MemberTable(config.heal().rememberedMax(), random);
         this.gossip = new GossipQueue(config.gossip().claimsMax(), counters);
         this.outbox = new Outbox(config, node.id(), gossip, counters);
-        this.wishes = new PendingWork(config.exchange().wishesMax());
-        this.inquest = new DeathVerification(config, self, table, outbox);
-        this.ledger =
-                new MembershipRules(config, self, table, gossip, outbox, health, wishes, inquest, random, counters);
-        this.prober = new FailureDetector(config, self, table, outbox, health, wishes, random, counters);
+        this.pending = new PendingWork(config.exchange().pendingMax());
+        this.verification = new DeathVerification(config, self, table, outbox);
+        this.rules = new MembershipRules(
+                config, self, table, gossip, outbox, health, pending, verification, random, counters);
+        this.detector = new FailureDetector(config, self, table, outbox, health, pending, random, counters);
         this.relays = new IndirectProbes(config.probe(), outbox, random);
-        this.joiner = new Joiner(config.join(), self, seeds, remembered, outbox, wishes, random);
-        this.exchanger = new PushPull(config, self, table, ledger, outbox, wishes, joiner, random, counters);
-        this.healer = new PartitionHealer(config.heal(), self, table, ledger, outbox, wishes, seeds, random);
+        this.joiner = new Joiner(config.join(), self, seeds, remembered, outbox, pending, random);
+        this.pushPull = new PushPull(config, self, table, rules, outbox, pending, joiner, random, counters);
+        this.healer = new PartitionHealer(config.heal(), self, table, rules, outbox, pending, seeds, random);
     }
 
     /** Starts the machine. Call once, before any other input. */
     public List<Effect> start(long now) {
-        enter(now);
+        advanceClock(now);
         outbox.add(new Effect.PersistIncarnation(self.incarnation()));
         gossip.put(self.claim());
         gossipAtNanos = nowNanos;
-        prober.begin(nowNanos);
-        exchanger.begin(nowNanos);
+        detector.begin(nowNanos);
+        pushPull.begin(nowNanos);
         healer.begin(nowNanos);
         joiner.begin(nowNanos);
-        return leave();
+        return flushEffects();
     }
 
     /** Runs the timers that are due. */
     public List<Effect> tick(long now) {
-        enter(now);
+        advanceClock(now);
         if (self.phase() == LocalMember.Phase.STOPPED) {
-            return leave();
+            return flushEffects();
         }
-        for (FailedProbe verdict : prober.tick(nowNanos)) {
-            ledger.accuse(verdict.target(), verdict.evidence(), nowNanos);
+        for (FailedProbe verdict : detector.tick(nowNanos)) {
+            rules.accuse(verdict.target(), verdict.evidence(), nowNanos);
         }
         relays.tick(nowNanos);
-        ledger.expire(nowNanos);
-        if (self.takesPart()) {
+        rules.expire(nowNanos);
+        if (self.isActive()) {
             joiner.tick(nowNanos);
             healer.tick(nowNanos);
-            exchanger.tick(nowNanos);
-            inquest.tick(nowNanos);
+            pushPull.tick(nowNanos);
+            verification.tick(nowNanos);
         }
         if (nowNanos >= gossipAtNanos) {
-            tell();
+            gossipRound();
         }
-        return leave();
+        return flushEffects();
     }
 
     /** Handles a decrypted datagram. Never throws on malformed input. */
     public List<Effect> datagram(HostPort from, byte[] bytes, long now) {
-        enter(now);
+        advanceClock(now);
         counters.increment(SwimCounter.DATAGRAMS_RECEIVED);
         counters.add(SwimCounter.DATAGRAM_BYTES_RECEIVED, bytes.length);
         Optional<Packet> packet = PacketCodec.decode(bytes);
@@ -130,21 +130,21 @@ public final class SwimMachine {
         } else if (!packet.get().cluster().equals(config.cluster())) {
             counters.increment(SwimCounter.FOREIGN_MESSAGES);
         } else if (self.phase() != LocalMember.Phase.STOPPED) {
-            hear(packet.get(), from);
+            receive(packet.get(), from);
         }
-        return leave();
+        return flushEffects();
     }
 
-    private void hear(Packet packet, HostPort from) {
+    private void receive(Packet packet, HostPort from) {
         String sender = packet.sender();
         // Apply claims first, so that a refutation piggybacked on a ping or ack takes effect at once.
         for (Message message : packet.messages()) {
             if (message instanceof Claim claim) {
-                ledger.hear(claim, sender, from, nowNanos);
+                rules.apply(claim, sender, from, nowNanos);
             }
         }
-        if (self.takesPart() && !sender.equals(self.id())) {
-            notice(sender, from);
+        if (self.isActive() && !sender.equals(self.id())) {
+            syncWithSender(sender, from);
         }
         for (Message message : packet.messages()) {
             if (message instanceof Message.Ping ping) {
@@ -155,21 +155,21 @@ public final class SwimMachine {
                         .filter(MemberEntry::live)
                         .ifPresent(target -> relays.ping(from, request.seq(), target, nowNanos));
             } else if (message instanceof Message.Ack ack) {
-                prober.acked(ack.seq(), ack.target());
+                detector.acked(ack.seq(), ack.target());
                 relays.acked(ack.seq(), ack.target());
             } else if (message instanceof Message.Nack nack) {
-                prober.nacked(nack.seq());
+                detector.nacked(nack.seq());
             }
         }
     }
 
     /** Schedules a push-pull with a sender that is unknown or considered dead. */
-    private void notice(String sender, HostPort from) {
+    private void syncWithSender(String sender, HostPort from) {
         MemberEntry entry = table.get(sender).orElse(null);
         if (entry == null) {
-            wishes.exchange(from);
+            pending.exchange(from);
         } else if (entry.state == MemberState.DEAD) {
-            wishes.exchange(entry.address());
+            pending.exchange(entry.address());
         }
     }
 
@@ -192,39 +192,39 @@ public final class SwimMachine {
      * Handles a message on a stream that another member opened. An {@link Effect.Reply} must be sent on that stream.
      */
     public List<Effect> accept(HostPort from, byte[] bytes, long now) {
-        enter(now);
+        advanceClock(now);
         Optional<StreamMessage> message = decoded(bytes);
         if (message.isPresent() && self.phase() != LocalMember.Phase.STOPPED) {
-            exchanger.accept(from, message.get(), nowNanos);
+            pushPull.accept(from, message.get(), nowNanos);
         }
-        return leave();
+        return flushEffects();
     }
 
     /** Handles the reply on a stream opened for {@link Effect.OpenStream}. */
     public List<Effect> answered(long stream, byte[] reply, long now) {
-        enter(now);
+        advanceClock(now);
         Optional<StreamMessage> message = decoded(reply);
         if (message.isEmpty()) {
             fail(stream, StreamFailure.OTHER);
             outbox.add(new Effect.CloseStream(stream));
-        } else if (self.phase() != LocalMember.Phase.STOPPED && inquest.isAsked(stream)) {
-            inquest.answered(stream, message.get(), nowNanos).ifPresent(ledger::heldDead);
-        } else if (self.phase() != LocalMember.Phase.STOPPED && !prober.answered(stream, message.get())) {
-            exchanger.answered(stream, message.get(), nowNanos);
+        } else if (self.phase() != LocalMember.Phase.STOPPED && verification.ownsStream(stream)) {
+            verification.answered(stream, message.get(), nowNanos).ifPresent(rules::onDeclaredDead);
+        } else if (self.phase() != LocalMember.Phase.STOPPED && !detector.answered(stream, message.get())) {
+            pushPull.answered(stream, message.get(), nowNanos);
         }
-        return leave();
+        return flushEffects();
     }
 
     /** Reports that the stream for an {@link Effect.OpenStream} could not be opened or was closed without a reply. */
     public List<Effect> failed(long stream, StreamFailure why, long now) {
-        enter(now);
+        advanceClock(now);
         fail(stream, why);
-        return leave();
+        return flushEffects();
     }
 
     private void fail(long stream, StreamFailure why) {
-        if (!inquest.failed(stream, nowNanos) && !prober.failed(stream, why)) {
-            exchanger.failed(stream, why);
+        if (!verification.failed(stream, nowNanos) && !detector.failed(stream, why)) {
+            pushPull.failed(stream, why);
         }
     }
 
@@ -243,45 +243,45 @@ public final class SwimMachine {
 
     /** Reports the gossip addresses of the seeds that could be resolved. */
     public List<Effect> seedsResolved(List<HostPort> addresses, long now) {
-        enter(now);
+        advanceClock(now);
         if (self.joining()) {
             joiner.seedsResolved(addresses, nowNanos);
-        } else if (self.takesPart()) {
+        } else if (self.isActive()) {
             healer.seedsResolved(addresses);
         }
-        return leave();
+        return flushEffects();
     }
 
     /** Probes a member immediately, after a hint that it is gone such as a closed connection. */
     public List<Effect> linkLost(String id, long now) {
-        enter(now);
-        wishes.probe(id);
-        return leave();
+        advanceClock(now);
+        pending.probe(id);
+        return flushEffects();
     }
 
     /** Replaces this node's metadata and announces it to the cluster. */
     public List<Effect> announce(Map<String, String> metadata, long now) {
-        enter(now);
-        if (self.takesPart()) {
-            ledger.describe(self.node().withMetadata(metadata));
+        advanceClock(now);
+        if (self.isActive()) {
+            rules.describe(self.node().withMetadata(metadata));
             // Also send it directly: gossip can miss a member, and the metadata decides how requests are routed.
-            for (MemberEntry entry : table.draw(PushPull.TOLD_DIRECTLY_MAX, entry -> true)) {
+            for (MemberEntry entry : table.sample(PushPull.NOTIFIED_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), self.claim());
             }
         }
-        return leave();
+        return flushEffects();
     }
 
     /**
      * Starts a graceful leave. {@link Effect.LeaveSpread} follows once the leave has been gossiped or has timed out.
      */
     public List<Effect> leaveCluster(long now) {
-        enter(now);
-        if (self.takesPart()) {
+        advanceClock(now);
+        if (self.isActive()) {
             self.enter(LocalMember.Phase.LEAVING);
             Claim.Left left = new Claim.Left(self.id(), self.incarnation());
             gossip.put(left);
-            for (MemberEntry entry : table.draw(PushPull.TOLD_DIRECTLY_MAX, entry -> true)) {
+            for (MemberEntry entry : table.sample(PushPull.NOTIFIED_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), left);
             }
             leaveUntilNanos =
@@ -289,15 +289,16 @@ public final class SwimMachine {
             leaveRounds = 0;
             gossipAtNanos = nowNanos;
         }
-        return leave();
+        return flushEffects();
     }
 
     /** Runs one gossip round. */
-    private void tell() {
+    private void gossipRound() {
         long interval = config.gossip().interval().toNanos();
         gossipAtNanos = nowNanos + interval;
         if (!gossip.isEmpty()) {
-            List<MemberEntry> told = new ArrayList<>(table.draw(config.gossip().fanout(), entry -> true));
+            List<MemberEntry> told =
+                    new ArrayList<>(table.sample(config.gossip().fanout(), entry -> true));
             long since = nowNanos - config.gossip().toDead().toNanos();
             for (MemberEntry entry : table.gone()) {
                 if (told.size() == config.gossip().fanout()) {
@@ -316,7 +317,7 @@ public final class SwimMachine {
         if (self.phase() == LocalMember.Phase.LEAVING) {
             leaveRounds++;
             boolean spread = leaveRounds >= LEAVE_ROUNDS_MIN
-                    && gossip.told(self.id(), outbox.transmitsMax()) >= outbox.transmitsMax();
+                    && gossip.transmitCount(self.id(), outbox.transmitsMax()) >= outbox.transmitsMax();
             if (table.liveCount() == 0 || spread || nowNanos >= leaveUntilNanos) {
                 self.enter(LocalMember.Phase.STOPPED);
                 outbox.add(new Effect.LeaveSpread());
@@ -328,7 +329,7 @@ public final class SwimMachine {
      * Advances the clock and detects whether this process was paused. After a pause, probes are cancelled, suspicions
      * are extended and local health worsens.
      */
-    private void enter(long now) {
+    private void advanceClock(long now) {
         nowNanos = Math.max(nowNanos, now - originNanos);
         long lateNanos = nowNanos - wakeNanos;
         if (wakeNanos != Long.MAX_VALUE
@@ -337,23 +338,23 @@ public final class SwimMachine {
             health.worse((int) Math.min(
                     config.probe().healthMax(),
                     1 + lateNanos / config.probe().timeout().toNanos()));
-            prober.abandon(nowNanos);
-            ledger.postpone(lateNanos);
+            detector.abandon(nowNanos);
+            rules.postpone(lateNanos);
             wakeNanos = nowNanos;
         }
     }
 
-    private List<Effect> leave() {
+    private List<Effect> flushEffects() {
         wakeNanos = self.phase() == LocalMember.Phase.STOPPED ? Long.MAX_VALUE : Math.max(nowNanos, nextNanos());
         return outbox.flush();
     }
 
     private long nextNanos() {
-        long next = Math.min(prober.nextNanos(), relays.nextNanos());
-        next = Math.min(next, ledger.nextNanos());
-        if (self.takesPart()) {
-            next = Math.min(next, exchanger.nextNanos());
-            next = Math.min(next, inquest.nextNanos());
+        long next = Math.min(detector.nextNanos(), relays.nextNanos());
+        next = Math.min(next, rules.nextNanos());
+        if (self.isActive()) {
+            next = Math.min(next, pushPull.nextNanos());
+            next = Math.min(next, verification.nextNanos());
             next = Math.min(next, joiner.nextNanos());
             next = Math.min(next, healer.nextNanos());
         }
@@ -394,12 +395,12 @@ public final class SwimMachine {
 
     /** Returns the number of alive and suspect members, including this node. */
     public int liveMembers() {
-        return ledger.members();
+        return rules.members();
     }
 
     /** Returns a number that increases whenever the list of other members changes. */
     public long version() {
-        return ledger.version();
+        return rules.version();
     }
 
     /** Returns whether this node has joined a cluster or started its own. */

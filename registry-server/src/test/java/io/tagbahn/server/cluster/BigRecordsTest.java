@@ -72,13 +72,13 @@ class BigRecordsTest {
                 posted.removeIf(
                         entry -> !node.cluster.view().futureOwners(entry).contains(node.id));
                 assertThat(node.store
-                                .held(id(i), cluster.now())
+                                .snapshot(id(i), cluster.now())
                                 .filter(InstanceSnapshot::home)
                                 .isPresent())
                         .as("record of %d at %s", i, node.id)
                         .isEqualTo(homes.contains(node.id));
                 assertThat(node.store
-                                .held(id(i), cluster.now())
+                                .snapshot(id(i), cluster.now())
                                 .map(InstanceSnapshot::posted)
                                 .orElse(List.of()))
                         .as("posted of %d at %s", i, node.id)

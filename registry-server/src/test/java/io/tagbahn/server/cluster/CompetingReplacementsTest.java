@@ -57,7 +57,7 @@ class CompetingReplacementsTest {
 
     private List<String> entriesAt(SimulatedNode home, InstanceId id) {
         List<String> entries = new ArrayList<>(home.store
-                .held(id, cluster.now())
+                .snapshot(id, cluster.now())
                 .filter(InstanceSnapshot::home)
                 .orElseThrow(() -> new AssertionError(id + " has no record at " + home.id))
                 .entries());
@@ -93,7 +93,7 @@ class CompetingReplacementsTest {
             assertThat(stands).as("what stands of " + id).hasSize(2);
             for (SimulatedNode node : cluster.running()) {
                 List<String> posted = new ArrayList<>(node.store
-                        .held(id, cluster.now())
+                        .snapshot(id, cluster.now())
                         .map(InstanceSnapshot::posted)
                         .orElse(List.of()));
                 posted.remove("s");

@@ -69,7 +69,7 @@ class LateMessagesTest {
             long generation = register("n0", i).generation();
             for (SimulatedNode node : cluster.running()) {
                 node.store
-                        .held(id(i), cluster.now())
+                        .snapshot(id(i), cluster.now())
                         .filter(InstanceSnapshot::home)
                         .map(ExpectedCopies::record)
                         .ifPresent(late::add);

@@ -170,11 +170,11 @@ public final class SimulatedCluster {
                     process.node().api(),
                     process.node().gossip(),
                     Locality.UNKNOWN,
-                    RingMember.WEIGHT_USUAL,
+                    RingMember.WEIGHT_DEFAULT,
                     NodeStage.JOINING,
                     MemberState.ALIVE,
                     1));
-            roster.see(process.machine().members());
+            roster.update(process.machine().members());
             LocalStore replica = new LocalStore(
                     store,
                     tick -> {
@@ -288,7 +288,7 @@ public final class SimulatedCluster {
 
         private void tell() {
             told = false;
-            roster.see(process.machine().members().stream()
+            roster.update(process.machine().members().stream()
                     .map(member -> unseen.contains(member.id())
                             ? new MemberView(member.record(), member.incarnation(), MemberState.DEAD)
                             : member)

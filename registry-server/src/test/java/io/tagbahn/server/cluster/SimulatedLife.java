@@ -411,7 +411,7 @@ final class SimulatedLife {
                     .append(view.isFilling())
                     .append(", holds ");
             node.store
-                    .held(new InstanceId(id), cluster.now())
+                    .snapshot(new InstanceId(id), cluster.now())
                     .ifPresentOrElse(
                             held -> text.append(held.generation())
                                     .append(held.home() ? " record " : " ")
@@ -439,9 +439,12 @@ final class SimulatedLife {
                         && !what.unclear
                         && what.sinceNanos > 0
                         && cluster.nowNanos() - what.sinceNanos > REPAIRED.toNanos();
-                if (gone && node.store.held(new InstanceId(id), cluster.now()).isPresent()) {
+                if (gone
+                        && node.store
+                                .snapshot(new InstanceId(id), cluster.now())
+                                .isPresent()) {
                     throw failed(id + " has come back at " + node.id + ": "
-                            + node.store.held(new InstanceId(id), cluster.now()));
+                            + node.store.snapshot(new InstanceId(id), cluster.now()));
                 }
             });
         }
@@ -457,7 +460,7 @@ final class SimulatedLife {
                 throw failed("nodes see different rings");
             }
             for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
-                for (InstanceSnapshot held : node.store.held(bucket, Optional.empty(), cluster.now())) {
+                for (InstanceSnapshot held : node.store.snapshots(bucket, Optional.empty(), cluster.now())) {
                     String id = held.id().value();
                     Known what = known.get(id);
                     if (what == null || what.open || what.unclear) {

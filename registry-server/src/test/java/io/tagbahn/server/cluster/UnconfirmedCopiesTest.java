@@ -88,7 +88,7 @@ class UnconfirmedCopiesTest {
     private Map<String, Set<String>> posted(SimulatedNode node) {
         Map<String, Set<String>> posted = new TreeMap<>();
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
-            for (InstanceSnapshot held : node.store.held(bucket, Optional.empty(), cluster.now())) {
+            for (InstanceSnapshot held : node.store.snapshots(bucket, Optional.empty(), cluster.now())) {
                 Set<String> owned = new TreeSet<>(held.posted());
                 owned.removeIf(entry -> !isOwned(node, entry));
                 if (!owned.isEmpty()) {

@@ -127,7 +127,7 @@ final class TestingCluster implements AutoCloseable {
                                 peerAddress,
                                 peerAddress,
                                 Locality.UNKNOWN,
-                                RingMember.WEIGHT_USUAL,
+                                RingMember.WEIGHT_DEFAULT,
                                 stage,
                                 MemberState.ALIVE,
                                 1));

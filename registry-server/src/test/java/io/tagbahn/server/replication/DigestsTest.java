@@ -89,7 +89,7 @@ class DigestsTest {
 
             digests.refresh(store, bucket, now);
 
-            Optional<InstanceSnapshot> held = store.held(instance.id(), now);
+            Optional<InstanceSnapshot> held = store.snapshot(instance.id(), now);
             for (int rank = 0; rank < 3; rank++) {
                 for (String node : NODES) {
                     Optional<InstanceDigest> actual = shares.isHome(node, rank, instance.id())
@@ -99,9 +99,9 @@ class DigestsTest {
                             ? held.filter(InstanceSnapshot::home)
                                     .map(is -> shares.expected(is).get(node))
                             : Optional.empty();
-                    assertThat(digests.actualHoldings(node, rank, bucket))
+                    assertThat(digests.actualInstances(node, rank, bucket))
                             .isEqualTo(actual.stream().toList());
-                    assertThat(digests.expectedHoldings(node, rank, bucket))
+                    assertThat(digests.expectedInstances(node, rank, bucket))
                             .isEqualTo(expected.stream().toList());
                     assertThat(digests.actual(node, rank, bucket))
                             .as("step %d", step)

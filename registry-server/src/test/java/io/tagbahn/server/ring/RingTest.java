@@ -20,7 +20,7 @@ class RingTest {
     private static final int KEYS = 10_000;
 
     static RingMember member(int number) {
-        return new RingMember("node-" + number, Optional.empty(), RingMember.WEIGHT_USUAL);
+        return new RingMember("node-" + number, Optional.empty(), RingMember.WEIGHT_DEFAULT);
     }
 
     static List<RingMember> members(int count) {
@@ -63,8 +63,8 @@ class RingTest {
     @Test
     void pointsThatCoincideAreOrderedByIdAndOutliveEachOther() {
         // The end of the second name is worked out backwards from the hash of the first: all their points coincide.
-        RingMember first = new RingMember("node-one", Optional.empty(), RingMember.WEIGHT_USUAL);
-        RingMember second = new RingMember("o064\u7107\u5a75\u625e\u5880", Optional.empty(), RingMember.WEIGHT_USUAL);
+        RingMember first = new RingMember("node-one", Optional.empty(), RingMember.WEIGHT_DEFAULT);
+        RingMember second = new RingMember("o064\u7107\u5a75\u625e\u5880", Optional.empty(), RingMember.WEIGHT_DEFAULT);
         Ring others = Ring.of(members(3));
         Ring oneWay = others.with(first).with(second);
         Ring otherWay = others.with(second).with(first);

@@ -15,8 +15,8 @@ final class CertifiedNameTest {
         CertifiedName name = new CertifiedName("books & more/é", Optional.of("node-1"));
         assertThat(name.uri()).isEqualTo("tagbahn:books%20%26%20more%2F%C3%A9/node-1");
         assertThat(CertifiedName.parse(name.uri())).contains(name);
-        assertThat(name.suits("node-1")).isTrue();
-        assertThat(name.suits("node-2")).isFalse();
+        assertThat(name.matches("node-1")).isTrue();
+        assertThat(name.matches("node-2")).isFalse();
     }
 
     @Test
@@ -24,7 +24,7 @@ final class CertifiedNameTest {
         CertifiedName name = new CertifiedName("books", Optional.empty());
         assertThat(name.uri()).isEqualTo("tagbahn:books/*");
         assertThat(CertifiedName.parse(name.uri())).contains(name);
-        assertThat(name.suits("anything")).isTrue();
+        assertThat(name.matches("anything")).isTrue();
     }
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ final class KeyFolderTest {
         Path every = keys.resolve("every-node");
         assertThat(opened().of("z")).isEqualTo(every);
         assertThat(NodeKeys.read(every, "books", "z").packets()).isEqualTo(read.packets());
-        assertThat(opened().handedOut()).containsExactly(every, opened().of("a"), opened().of("b"));
+        assertThat(opened().nodeFolders()).containsExactly(every, opened().of("a"), opened().of("b"));
         Path added = opened().add(Optional.of("c"));
         assertThat(opened().of("c")).isEqualTo(added);
         assertThat(NodeKeys.read(added, "books", "c").name()).hasToString("tagbahn:books/c");

@@ -55,7 +55,7 @@ final class LoneCluster {
                         HostPort.parse("127.0.0.1:1"),
                         HostPort.parse("127.0.0.1:2"),
                         Locality.UNKNOWN,
-                        RingMember.WEIGHT_USUAL,
+                        RingMember.WEIGHT_DEFAULT,
                         NodeStage.JOINING,
                         MemberState.ALIVE,
                         1)),

@@ -178,7 +178,7 @@ class RegistrationStoreSimulationTest {
         for (String tag : asked) {
             String entry = Tag.parse(tag).spelling();
             List<Instance> peers = new ArrayList<>();
-            boolean present = store.forEachPeer(entry, peer -> peers.add(peer.instance()));
+            boolean present = store.forEachAvailable(entry, peer -> peers.add(peer.instance()));
             assertThat(peers).as("%s, under %s", when, entry).containsExactlyInAnyOrderElementsOf(model.peers(entry));
             assertThat(present).as("%s, under %s", when, entry).isEqualTo(names.contains(entry));
         }

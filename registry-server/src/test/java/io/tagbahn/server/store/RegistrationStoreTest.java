@@ -78,7 +78,7 @@ class RegistrationStoreTest {
 
     private List<String> peers(String entry) {
         List<String> ids = new ArrayList<>();
-        store.forEachPeer(entry, peer -> ids.add(peer.instance().id().value()));
+        store.forEachAvailable(entry, peer -> ids.add(peer.instance().id().value()));
         return ids;
     }
 
@@ -328,9 +328,9 @@ class RegistrationStoreTest {
     void peerStaysTheSameObjectUntilTheInstanceChanges() {
         store.register(request("i", "s"), START);
         List<InstanceView> peers = new ArrayList<>();
-        store.forEachPeer("s", peers::add);
+        store.forEachAvailable("s", peers::add);
         store.register(request("i", "s", "a"), START);
-        store.forEachPeer("a", peers::add);
+        store.forEachAvailable("a", peers::add);
         store.register(
                 new RegisterCommand(
                         instance("i", "s").withWeight(1),
@@ -339,7 +339,7 @@ class RegistrationStoreTest {
                         RegisterMode.REPLACE,
                         OptionalLong.empty()),
                 START);
-        store.forEachPeer("s", peers::add);
+        store.forEachAvailable("s", peers::add);
 
         assertThat(peers).hasSize(3);
         assertThat(peers.get(1)).isSameAs(peers.get(0));

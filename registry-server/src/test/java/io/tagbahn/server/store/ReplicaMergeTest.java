@@ -74,7 +74,7 @@ class ReplicaMergeTest {
     }
 
     private static String state(RegistrationStore of) {
-        Optional<InstanceSnapshot> held = of.held(ID, NOW);
+        Optional<InstanceSnapshot> held = of.snapshot(ID, NOW);
         return held.map(is -> is.generation() + " " + is.instance().port() + " " + is.home() + " " + is.entries() + " "
                         + is.posted())
                 .orElse("none, gone up to " + of.deregistered(ID, NOW));
@@ -90,7 +90,7 @@ class ReplicaMergeTest {
     }
 
     private static Change.RecordCopy copy(RegistrationStore of) {
-        return ExpectedCopies.record(of.held(ID, NOW).orElseThrow());
+        return ExpectedCopies.record(of.snapshot(ID, NOW).orElseThrow());
     }
 
     @Test
@@ -117,11 +117,11 @@ class ReplicaMergeTest {
         Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
         store.apply(record(checked, 7, "urn:a"), NOW);
         assertThat(store.setVerdict(checked, true, "refused", NOW)).isPresent();
-        assertThat(store.held(ID, NOW).orElseThrow().verdict().failing()).isTrue();
+        assertThat(store.snapshot(ID, NOW).orElseThrow().verdict().failing()).isTrue();
         store.apply(record(checked, 8, "urn:a"), NOW);
-        assertThat(store.held(ID, NOW).orElseThrow().verdict().failing()).isTrue();
+        assertThat(store.snapshot(ID, NOW).orElseThrow().verdict().failing()).isTrue();
         store.apply(record(instance(2).withCheck(checked.check().orElseThrow()), 9, "urn:a"), NOW);
-        assertThat(store.held(ID, NOW).orElseThrow().verdict()).isEqualTo(HealthVerdict.NONE);
+        assertThat(store.snapshot(ID, NOW).orElseThrow().verdict()).isEqualTo(HealthVerdict.NONE);
     }
 
     @ParameterizedTest
@@ -168,9 +168,14 @@ class ReplicaMergeTest {
     }
 
     private static Change.PostedCopy posting(RegistrationStore of) {
-        InstanceSnapshot held = of.held(ID, NOW).orElseThrow();
+        InstanceSnapshot held = of.snapshot(ID, NOW).orElseThrow();
         return new Change.PostedCopy(
-                held.instance(), held.posted(), held.generation(), held.word(), held.origin(), held.verdict());
+                held.instance(),
+                held.posted(),
+                held.generation(),
+                held.statusOverride(),
+                held.origin(),
+                held.verdict());
     }
 
     @Test
@@ -237,7 +242,7 @@ class ReplicaMergeTest {
         assertThat(apply(record(1, 5, "a"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
         assertThat(apply(record(1, 5, "b"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
 
-        assertThat(store.held(ID, NOW).orElseThrow().entries()).containsExactly("a", "b", "s");
+        assertThat(store.snapshot(ID, NOW).orElseThrow().entries()).containsExactly("a", "b", "s");
     }
 
     @Test
@@ -255,7 +260,7 @@ class ReplicaMergeTest {
 
         assertThat(apply(posted(1, 4, "c"))).isEqualTo(ApplyOutcome.Kind.STALE);
         assertThat(apply(posted(1, 6, "b"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
-        assertThat(store.held(ID, NOW).orElseThrow().posted()).containsExactly("b");
+        assertThat(store.snapshot(ID, NOW).orElseThrow().posted()).containsExactly("b");
         assertThat(apply(posted(1, 7))).isEqualTo(ApplyOutcome.Kind.TAKEN);
         assertThat(store.entryCount()).isZero();
         assertThat(apply(posted(1, 6, "b"))).isNotEqualTo(ApplyOutcome.Kind.TAKEN);
@@ -297,13 +302,14 @@ class ReplicaMergeTest {
         StatusOverride word = new StatusOverride(InstanceStatus.DRAINING, "why", 7);
         apply(record(1, 5, "a"));
         apply(new Change.PostedCopy(instance(1), List.of("a"), 4, word, 0));
-        assertThat(store.forEachPeer("a", peer -> assertThat(peer).isNull())).isTrue();
+        assertThat(store.forEachAvailable("a", peer -> assertThat(peer).isNull()))
+                .isTrue();
 
         apply(new Change.RecordCopy(
                 instance(1), List.of("a", "s"), 6, LEASE, LEASE, new StatusOverride(InstanceStatus.UP, "", 8), 0));
         apply(new Change.PostedCopy(instance(1), List.of("a"), 6, word, 0));
         List<InstanceView> peers = new ArrayList<>();
-        store.forEachPeer("a", peers::add);
+        store.forEachAvailable("a", peers::add);
         assertThat(peers).hasSize(1);
     }
 
@@ -312,13 +318,13 @@ class ReplicaMergeTest {
         store.own("a"::equals, true);
         apply(record(1, 5, "a", "b"));
 
-        assertThat(store.held(ID, NOW).orElseThrow().entries()).containsExactly("a", "b", "s");
-        assertThat(store.held(ID, NOW).orElseThrow().posted()).containsExactly("a");
+        assertThat(store.snapshot(ID, NOW).orElseThrow().entries()).containsExactly("a", "b", "s");
+        assertThat(store.snapshot(ID, NOW).orElseThrow().posted()).containsExactly("a");
         store.own("b"::equals, true);
         store.releasePosted(ID, NOW);
-        assertThat(store.held(ID, NOW).orElseThrow().posted()).containsExactly("b");
+        assertThat(store.snapshot(ID, NOW).orElseThrow().posted()).containsExactly("b");
         store.releaseHome(new LeaseRef(ID, 5), NOW);
-        assertThat(store.held(ID, NOW).orElseThrow().home()).isFalse();
+        assertThat(store.snapshot(ID, NOW).orElseThrow().home()).isFalse();
         assertThat(store.entryCount()).isEqualTo(1);
     }
 
@@ -334,7 +340,7 @@ class ReplicaMergeTest {
         assertThat(store.tick(later).ending()).isEmpty();
         Now over = new Now(end.nanos() + 10_000_000_000L, 0);
         assertThat(store.tick(over).ending()).hasSize(1);
-        assertThat(store.tick(new Now(over.nanos() + RegistrationStore.ENDING.toNanos(), 0))
+        assertThat(store.tick(new Now(over.nanos() + RegistrationStore.GRACE_PERIOD.toNanos(), 0))
                         .expired())
                 .isEqualTo(1);
     }

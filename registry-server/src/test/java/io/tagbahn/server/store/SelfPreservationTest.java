@@ -52,7 +52,7 @@ class SelfPreservationTest {
         register(30, COUNT, 25);
 
         assertThat(store.tick(at(30)).expired()).isEqualTo(30);
-        assertThat(store.isHolding()).isFalse();
+        assertThat(store.isExpiryPaused()).isFalse();
     }
 
     @Test
@@ -61,7 +61,7 @@ class SelfPreservationTest {
         register(31, COUNT, 25);
 
         assertThat(store.tick(at(30)).expired()).isZero();
-        assertThat(store.isHolding()).isTrue();
+        assertThat(store.isExpiryPaused()).isTrue();
         assertThat(store.instanceCount()).isEqualTo(COUNT);
         for (int i = 31; i < COUNT; i++) {
             store.heartbeat(List.of(lease(i)), at(50));
@@ -71,7 +71,7 @@ class SelfPreservationTest {
             store.heartbeat(List.of(lease(i)), at(79));
         }
         assertThat(store.tick(at(90)).expired()).isEqualTo(31);
-        assertThat(store.isHolding()).isFalse();
+        assertThat(store.isExpiryPaused()).isFalse();
     }
 
     @Test

@@ -124,7 +124,7 @@ class StoreReadersTest {
             while (answered.get() < 300) {
                 int least = answered.get();
                 for (String tag : tags) {
-                    store.forEachPeer(tag, peer -> {
+                    store.forEachAvailable(tag, peer -> {
                         assertThat(peer.instance().port()).isGreaterThanOrEqualTo(least);
                         ports.add(peer.instance().port());
                     });
@@ -140,8 +140,8 @@ class StoreReadersTest {
         assertThat(seen.get(60, TimeUnit.SECONDS)).isNotNull();
         reader.shutdown();
         List<Integer> last = new ArrayList<>();
-        tags.forEach(
-                tag -> store.forEachPeer(tag, peer -> last.add(peer.instance().port())));
+        tags.forEach(tag ->
+                store.forEachAvailable(tag, peer -> last.add(peer.instance().port())));
         assertThat(last).hasSize(200).containsOnly(300);
     }
 }

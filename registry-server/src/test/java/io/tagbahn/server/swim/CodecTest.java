@@ -41,7 +41,7 @@ class CodecTest {
     static final List<StreamMessage> STREAM_MESSAGES = List.of(
             new StreamMessage.Request("cluster", ALIVE, true, Long.MAX_VALUE),
             new StreamMessage.Same("cluster", ALIVE, true),
-            new StreamMessage.Whole(
+            new StreamMessage.FullState(
                     "cluster",
                     ALIVE,
                     false,
@@ -54,9 +54,9 @@ class CodecTest {
             new StreamMessage.Taken("cluster", ALIVE, true),
             new StreamMessage.StreamPing("cluster", "a", "b"),
             new StreamMessage.StreamAck("cluster", "b"),
-            new StreamMessage.DeathQuestion("cluster", "a"),
-            new StreamMessage.DeathAnswer("cluster", OptionalLong.of(7)),
-            new StreamMessage.DeathAnswer("cluster", OptionalLong.empty()));
+            new StreamMessage.DeathQuery("cluster", "a"),
+            new StreamMessage.DeathReply("cluster", OptionalLong.of(7)),
+            new StreamMessage.DeathReply("cluster", OptionalLong.empty()));
 
     private static byte[] packet(List<Message> messages) {
         WireWriter out = new WireWriter().raw(PacketCodec.header("cluster", "sender"));

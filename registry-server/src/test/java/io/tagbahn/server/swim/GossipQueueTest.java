@@ -39,11 +39,11 @@ class GossipQueueTest {
     void aClaimIsToldAsOftenAsItShouldBe() {
         queue.put(left("a", 1));
         for (int i = 0; i < 4; i++) {
-            assertThat(queue.told("a", 4)).isEqualTo(i);
+            assertThat(queue.transmitCount("a", 4)).isEqualTo(i);
             assertThat(queue.take(1_000, 4)).hasSize(1);
         }
         assertThat(queue.isEmpty()).isTrue();
-        assertThat(queue.told("a", 4)).isEqualTo(4);
+        assertThat(queue.transmitCount("a", 4)).isEqualTo(4);
         assertThat(queue.take(1_000, 4)).isEmpty();
     }
 
@@ -65,7 +65,7 @@ class GossipQueueTest {
         queue.put(left("c", 1));
         queue.put(left("d", 1));
         assertThat(queue.size()).isEqualTo(3);
-        assertThat(queue.told("a", 9)).isEqualTo(9);
+        assertThat(queue.transmitCount("a", 9)).isEqualTo(9);
         assertThat(counters.get(SwimCounter.GOSSIP_DROPPED)).isEqualTo(1);
     }
 }

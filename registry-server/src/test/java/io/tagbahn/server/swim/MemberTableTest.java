@@ -30,12 +30,12 @@ class MemberTableTest {
         for (int i = 0; i < 30; i++) {
             placed("n" + i, 1_000 + i, i % 3 == 0 ? MemberState.DEAD : MemberState.ALIVE);
         }
-        assertThat(table.draw(5, entry -> true))
+        assertThat(table.sample(5, entry -> true))
                 .hasSize(5)
                 .doesNotHaveDuplicates()
                 .allMatch(MemberEntry::live);
-        assertThat(table.draw(100, entry -> true)).hasSize(20).doesNotHaveDuplicates();
-        assertThat(table.draw(100, entry -> entry.id().equals("n1"))).hasSize(1);
+        assertThat(table.sample(100, entry -> true)).hasSize(20).doesNotHaveDuplicates();
+        assertThat(table.sample(100, entry -> entry.id().equals("n1"))).hasSize(1);
     }
 
     @Test

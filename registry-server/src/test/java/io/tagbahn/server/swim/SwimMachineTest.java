@@ -147,7 +147,7 @@ class SwimMachineTest {
         for (Effect effect : effects) {
             if (effect instanceof Effect.OpenStream open
                     && open.to().equals(address(id))
-                    && StreamCodec.decode(open.message()).orElseThrow() instanceof StreamMessage.DeathQuestion) {
+                    && StreamCodec.decode(open.message()).orElseThrow() instanceof StreamMessage.DeathQuery) {
                 streams.add(open.stream());
             }
         }
@@ -155,7 +155,7 @@ class SwimMachineTest {
     }
 
     private List<Effect> answerOfDeath(long stream, OptionalLong incarnation) {
-        return machine.answered(stream, StreamCodec.encode(new StreamMessage.DeathAnswer(CLUSTER, incarnation)), now);
+        return machine.answered(stream, StreamCodec.encode(new StreamMessage.DeathReply(CLUSTER, incarnation)), now);
     }
 
     @Test
@@ -220,22 +220,22 @@ class SwimMachineTest {
                 }
             }
         }
-        byte[] whole = StreamCodec.encode(new StreamMessage.Whole(CLUSTER, a, false, dead));
+        byte[] whole = StreamCodec.encode(new StreamMessage.FullState(CLUSTER, a, false, dead));
         assertThat(machine.answered(stream, whole, now)).contains(new Effect.TakenForDead());
     }
 
     @Test
     void memberSaysUpToWhichIncarnationItHasHeldAnotherDead() {
-        byte[] question = StreamCodec.encode(new StreamMessage.DeathQuestion(CLUSTER, "b"));
+        byte[] question = StreamCodec.encode(new StreamMessage.DeathQuery(CLUSTER, "b"));
         assertThat(replyTo(machine.accept(address("b"), question, now)))
-                .isEqualTo(new StreamMessage.DeathAnswer(CLUSTER, OptionalLong.empty()));
+                .isEqualTo(new StreamMessage.DeathReply(CLUSTER, OptionalLong.empty()));
         hear("a", new Claim.Dead("b", 4, "a"));
         passTime(2_500, "a", "d");
         assertThat(stateOf("b")).isEqualTo(MemberState.DEAD);
         hear("b", new Claim.Alive(node("b"), 5));
         assertThat(stateOf("b")).isEqualTo(MemberState.ALIVE);
         assertThat(replyTo(machine.accept(address("b"), question, now)))
-                .isEqualTo(new StreamMessage.DeathAnswer(CLUSTER, OptionalLong.of(4)));
+                .isEqualTo(new StreamMessage.DeathReply(CLUSTER, OptionalLong.of(4)));
     }
 
     @Test
@@ -322,7 +322,7 @@ class SwimMachineTest {
         StreamMessage whole = replyTo(machine.accept(address("x"), request, now));
         assertThat(whole)
                 .isInstanceOfSatisfying(
-                        StreamMessage.Whole.class,
+                        StreamMessage.FullState.class,
                         list -> assertThat(list.entries()).hasSize(4));
         MemberTable same = new MemberTable(1, new SplittableRandom(1));
         for (String id : List.of("a", "b", "d")) {

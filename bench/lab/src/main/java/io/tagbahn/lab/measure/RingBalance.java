@@ -120,7 +120,7 @@ public final class RingBalance {
     }
 
     private static RingMember member(int number) {
-        return new RingMember("node-" + number, Optional.empty(), RingMember.WEIGHT_USUAL);
+        return new RingMember("node-" + number, Optional.empty(), RingMember.WEIGHT_DEFAULT);
     }
 
     private static String key(int number) {

@@ -38,7 +38,7 @@ public class RingMicro {
     @Setup
     public void build() {
         List<RingMember> members = IntStream.range(0, nodes)
-                .mapToObj(node -> new RingMember("node-" + node, Optional.empty(), RingMember.WEIGHT_USUAL))
+                .mapToObj(node -> new RingMember("node-" + node, Optional.empty(), RingMember.WEIGHT_DEFAULT))
                 .toList();
         placement = new Placement(Ring.of(members), REPLICAS);
     }

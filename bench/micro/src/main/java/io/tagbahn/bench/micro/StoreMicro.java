@@ -95,7 +95,7 @@ public class StoreMicro {
     @Benchmark
     public int lookup() {
         int[] seen = {0};
-        store.forEachPeer(asked.get(next()), peer -> seen[0]++);
+        store.forEachAvailable(asked.get(next()), peer -> seen[0]++);
         return seen[0];
     }
 }

@@ -169,7 +169,7 @@ public final class Ownership {
             whole = CoveredRings.NONE;
             filled = false;
             replica.write(ticker.getAsLong() + WALK_DEADLINE.toNanos(), (store, at) -> {
-                store.doubtAll();
+                store.markAllUnconfirmed();
                 return null;
             });
             Objects.requireNonNull(filler).abandon();
@@ -401,7 +401,7 @@ public final class Ownership {
             return null;
         });
         owned.thenCompose(done -> replica.walk(deadlineNanos, (store, bucket, at) -> {
-                    for (InstanceSnapshot held : store.held(bucket, Optional.empty(), at)) {
+                    for (InstanceSnapshot held : store.snapshots(bucket, Optional.empty(), at)) {
                         store.releasePosted(held.id(), at);
                     }
                 }))

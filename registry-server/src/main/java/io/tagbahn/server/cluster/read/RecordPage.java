@@ -57,7 +57,7 @@ public final class RecordPage {
     public CopyPage from(ScanCursor place, ReplicaStatus node, RegistrationStore store, Now now) {
         last = place.after();
         for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
-            store.visitHeld(bucket, last, now, this::take);
+            store.visitSnapshots(bucket, last, now, this::take);
             if (full) {
                 return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
             }

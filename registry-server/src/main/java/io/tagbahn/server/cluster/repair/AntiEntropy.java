@@ -114,11 +114,12 @@ public final class AntiEntropy {
                         survey.digest(node)[bucket] = digests.expected(node, rank, bucket);
                     }
                     if (digests.hasMisplaced(bucket)) {
-                        store.held(bucket, Optional.empty(), now).forEach(held -> survey(survey, view, rank, held));
+                        store.snapshots(bucket, Optional.empty(), now)
+                                .forEach(held -> survey(survey, view, rank, held));
                     }
                     for (Tombstone gone : tombstones(store, shares, self, rank, bucket, now)) {
                         for (String home : shares.expected(gone)) {
-                            survey.digest(home)[bucket] += ExpectedCopies.inBucket(ExpectedCopies.holding(gone));
+                            survey.digest(home)[bucket] += ExpectedCopies.inBucket(ExpectedCopies.digest(gone));
                         }
                     }
                 })
@@ -161,7 +162,7 @@ public final class AntiEntropy {
     /** Returns the deregistration tombstones in a bucket for which this node is the home of this rank. */
     private static List<Tombstone> tombstones(
             RegistrationStore store, ExpectedCopies shares, String self, int rank, int bucket, Now now) {
-        List<Tombstone> gone = store.gone(bucket, now);
+        List<Tombstone> gone = store.tombstones(bucket, now);
         gone.removeIf(tombstone -> tombstone.ended() || !shares.isHome(self, rank, tombstone.id()));
         return gone;
     }
@@ -200,17 +201,17 @@ public final class AntiEntropy {
 
     private CompletionStage<RepairPlan> plan(
             Digests digests, int rank, Replica peer, CompareResponse compared, long deadlineNanos) {
-        ExpectedCopies shares = digests.shares();
+        ExpectedCopies shares = digests.copies();
         List<InstanceDigest> expected = new ArrayList<>();
         Set<Integer> different = Set.copyOf(compared.buckets());
         return replica.walk(deadlineNanos, (store, bucket, now) -> {
                     if (different.contains(bucket)) {
                         digests.refresh(store, bucket, now);
-                        expected.addAll(digests.expectedHoldings(peer.id(), rank, bucket));
+                        expected.addAll(digests.expectedInstances(peer.id(), rank, bucket));
                         for (Tombstone gone :
                                 tombstones(store, shares, state.view().self(), rank, bucket, now)) {
                             if (shares.isHome(peer.id(), gone.id())) {
-                                expected.add(ExpectedCopies.holding(gone));
+                                expected.add(ExpectedCopies.digest(gone));
                             }
                         }
                     }
@@ -222,7 +223,7 @@ public final class AntiEntropy {
             ClusterView view, ExpectedCopies shares, Replica peer, RepairPlan repair, long deadlineNanos) {
         return fetch(view, peer, repair.fetch(), deadlineNanos)
                 .thenCompose(fetched -> sendRecords(shares, peer, repair.send(), deadlineNanos))
-                .thenCombine(resolve(view, peer.id(), repair.doubted(), deadlineNanos), Integer::sum);
+                .thenCombine(resolve(view, peer.id(), repair.unconfirmed(), deadlineNanos), Integer::sum);
     }
 
     /** Fetches a node's copies of instances and merges them into the local store. */
@@ -260,7 +261,7 @@ public final class AntiEntropy {
         int of = 0;
         while (of < ids.size() && changes.size() < CopyTransfer.CHANGES_MAX && bytes < copying.bytesMax()) {
             InstanceId id = ids.get(of++);
-            Optional<Change> change = store.held(id, now)
+            Optional<Change> change = store.snapshot(id, now)
                     .filter(InstanceSnapshot::home)
                     .map(held -> shares.shareOf(node, held))
                     .or(() -> store.deregistered(id, now).map(Tombstone::removal));
@@ -344,7 +345,7 @@ public final class AntiEntropy {
                             continue;
                         }
                         Optional<InstanceSnapshot> record =
-                                store.held(holding.id(), now).filter(InstanceSnapshot::home);
+                                store.snapshot(holding.id(), now).filter(InstanceSnapshot::home);
                         if (record.isPresent()) {
                             // A record has turned up. Send the holder its share, which may be nothing.
                             removals.add(shares.shareOf(holder, record.get()));

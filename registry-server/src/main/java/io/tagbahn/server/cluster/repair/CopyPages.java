@@ -91,7 +91,7 @@ public final class CopyPages {
         int before = changes.size();
         looks++;
         if (after.isEmpty()) {
-            for (Tombstone gone : store.gone(bucket, now)) {
+            for (Tombstone gone : store.tombstones(bucket, now)) {
                 if (!gone.ended() && asked.shares().isHome(asked.self(), gone.id())) {
                     add(gone.removal());
                 }
@@ -99,7 +99,7 @@ public final class CopyPages {
         }
         List<InstanceId> taken = new ArrayList<>();
         boolean[] stopped = new boolean[1];
-        store.visitHeld(bucket, after, now, held -> {
+        store.visitSnapshots(bucket, after, now, held -> {
             boolean first = before == 0 && taken.isEmpty();
             stopped[0] = !(first || !isFull()) || !take(asked.copy(held), first);
             if (!stopped[0]) {
@@ -121,7 +121,7 @@ public final class CopyPages {
     private CopyPage of(List<InstanceId> ids) {
         Optional<InstanceId> last = Optional.empty();
         for (InstanceId id : ids) {
-            Optional<InstanceSnapshot> held = store.held(id, now);
+            Optional<InstanceSnapshot> held = store.snapshot(id, now);
             Optional<Change> copy = held.isPresent()
                     ? asked.copy(held.get())
                     : store.deregistered(id, now).map(Tombstone::removal);

@@ -158,7 +158,7 @@ public final class LocalStore implements AutoCloseable {
     /** Like {@link #setStatus}, and returns the instance's resulting state. */
     public CompletionStage<Optional<InstanceSnapshot>> setStatusOf(
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return setStatus(id, status, reason, deadlineNanos, now -> store.held(id, now));
+        return setStatus(id, status, reason, deadlineNanos, now -> store.snapshot(id, now));
     }
 
     /** Queues work that needs exclusive access to the store. */
@@ -199,7 +199,7 @@ public final class LocalStore implements AutoCloseable {
             for (Change change : changes) {
                 ApplyOutcome outcome = source.apply(change) == Source.HOME
                         ? store.apply(change, now)
-                        : store.applyHearsay(change, now);
+                        : store.applyUnconfirmed(change, now);
                 refused |= outcome.kind() == ApplyOutcome.Kind.REFUSED;
                 outcomes.add(outcome);
             }
@@ -275,7 +275,7 @@ public final class LocalStore implements AutoCloseable {
 
     /** Passes the instances under an entry to the consumer, without locking. */
     public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
-        return store.forEachPeer(entry, peers);
+        return store.forEachAvailable(entry, peers);
     }
 
     /** Returns true if any instance is posted under the entry. */
@@ -295,7 +295,7 @@ public final class LocalStore implements AutoCloseable {
 
     /** Returns true while self-preservation pauses lease expiry. */
     public boolean isHolding() {
-        return store.isHolding();
+        return store.isExpiryPaused();
     }
 
     /** Returns the number of leases on this node, as of the last tick. */

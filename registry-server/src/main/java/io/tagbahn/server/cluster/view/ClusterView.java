@@ -270,7 +270,7 @@ public final class ClusterView {
 
     /** Returns which copies each node should have on the pending ring. */
     public ExpectedCopies shares() {
-        return digests.shares();
+        return digests.copies();
     }
 
     /** Returns which copies each node needs now, on the current and the pending ring. */

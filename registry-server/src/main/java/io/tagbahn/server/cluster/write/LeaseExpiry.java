@@ -73,7 +73,7 @@ public final class LeaseExpiry {
                 }
             }
         }
-        long untilNanos = ticker.getAsLong() + RegistrationStore.ENDING.toNanos();
+        long untilNanos = ticker.getAsLong() + RegistrationStore.GRACE_PERIOD.toNanos();
         byHome.forEach((home, leases) -> peers.get(home, view)
                 .filter(peer -> !peer.isStalled())
                 .ifPresent(peer -> peer.leases(leases, untilNanos)

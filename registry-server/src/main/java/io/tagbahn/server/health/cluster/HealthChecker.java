@@ -299,7 +299,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private CompletionStage<ProbeResult> once(InstanceId id, long deadlineNanos) {
         return replica.write(
                         deadlineNanos,
-                        (store, now) -> store.held(id, now)
+                        (store, now) -> store.snapshot(id, now)
                                 .filter(InstanceSnapshot::home)
                                 .map(InstanceSnapshot::instance)
                                 .filter(instance -> instance.check().isPresent()))

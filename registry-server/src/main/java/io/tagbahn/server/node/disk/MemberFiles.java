@@ -45,7 +45,7 @@ public final class MemberFiles implements MembershipStore {
     }
 
     @Override
-    public void keepIncarnation(long kept) {
+    public void saveIncarnation(long kept) {
         replace(incarnation, kept + "\n");
     }
 
@@ -66,7 +66,7 @@ public final class MemberFiles implements MembershipStore {
     }
 
     @Override
-    public void keepPeers(List<HostPort> kept) {
+    public void savePeers(List<HostPort> kept) {
         StringBuilder text = new StringBuilder();
         kept.forEach(peer -> text.append(peer).append('\n'));
         replace(peers, text.toString());

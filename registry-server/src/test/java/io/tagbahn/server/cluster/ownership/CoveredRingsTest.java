@@ -28,7 +28,14 @@ class CoveredRingsTest {
     private static ClusterMember member(String id) {
         HostPort address = HostPort.parse("10.0.0.1:80");
         return new ClusterMember(
-                id, address, address, Locality.UNKNOWN, RingMember.WEIGHT_USUAL, NodeStage.READY, MemberState.ALIVE, 1);
+                id,
+                address,
+                address,
+                Locality.UNKNOWN,
+                RingMember.WEIGHT_DEFAULT,
+                NodeStage.READY,
+                MemberState.ALIVE,
+                1);
     }
 
     @Test

@@ -107,7 +107,7 @@ class CopyPagesTest {
         ClusterView view = cluster.node("n0").cluster.view();
         SimulatedNode source = cluster.node("n0");
         for (int i = 0; i < INSTANCES; i++) {
-            InstanceSnapshot held = source.store.held(id(i), cluster.now()).orElseThrow();
+            InstanceSnapshot held = source.store.snapshot(id(i), cluster.now()).orElseThrow();
             boolean wanted = view.futureHomes(id(i)).contains("n1")
                     || (view.futureHomes(id(i)).contains("n0")
                             && held.entries().stream()
