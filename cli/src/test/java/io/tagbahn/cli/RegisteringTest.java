@@ -243,7 +243,7 @@ final class RegisteringTest {
         "--address,10.0.0.5:65536,65535",
         "--timeout,0s,between 1ms and 10m",
         "--meta,novalue,KEY=VALUE",
-        "--id,' x',blank",
+        "--id,' x',whitespace",
         "--zone,'',empty"
     })
     void valueOutOfItsRangeIsRefusedWithTheRange(String option, String value, String range) {

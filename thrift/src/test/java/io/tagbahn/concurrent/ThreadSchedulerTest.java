@@ -18,7 +18,6 @@ class ThreadSchedulerTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
     private final CompletableFuture<Thread> ranOn = new CompletableFuture<>();
-    private final Runnable task = () -> ranOn.complete(Thread.currentThread());
 
     @Test
     void keepsRunningOnItsDaemonThreadAfterATaskFails() throws Exception {
@@ -26,7 +25,7 @@ class ThreadSchedulerTest {
             scheduler.execute(() -> {
                 throw new IllegalStateException("expected by the test");
             });
-            scheduler.execute(task);
+            scheduler.execute(this::task);
 
             Thread thread = ranOn.get(1, TimeUnit.MINUTES);
             assertThat(thread.getName()).isEqualTo("worker");
@@ -39,7 +38,7 @@ class ThreadSchedulerTest {
         List<Thread> decoratedOn = new ArrayList<>();
         try (ThreadScheduler scheduler = new ThreadScheduler("worker", OnClose.DISCARD, original -> {
             decoratedOn.add(Thread.currentThread());
-            return task;
+            return this::task;
         })) {
             scheduler.execute(() -> {});
 
@@ -50,19 +49,20 @@ class ThreadSchedulerTest {
 
     @Test
     void discardDropsNewTasksSilently() {
-        closed(OnClose.DISCARD).execute(task);
+        closed(OnClose.DISCARD).execute(this::task);
 
         assertThat(ranOn).isNotDone();
     }
 
     @Test
     void rejectThrowsForNewTasks() {
-        assertThatThrownBy(() -> closed(OnClose.REJECT).execute(task)).isInstanceOf(RejectedExecutionException.class);
+        assertThatThrownBy(() -> closed(OnClose.REJECT).execute(this::task))
+                .isInstanceOf(RejectedExecutionException.class);
     }
 
     @Test
     void drainRunsNewTasksAtOnceOnTheCallersThread() {
-        closed(OnClose.DRAIN).after(NEVER, task);
+        closed(OnClose.DRAIN).after(NEVER, this::task);
 
         assertThat(ranOn).isCompletedWithValue(Thread.currentThread());
     }
@@ -70,10 +70,14 @@ class ThreadSchedulerTest {
     @Test
     void drainStillRunsPendingTasks() throws Exception {
         try (ThreadScheduler scheduler = new ThreadScheduler("worker", OnClose.DRAIN)) {
-            scheduler.after(Duration.ofMillis(100), task);
+            scheduler.after(Duration.ofMillis(100), this::task);
         }
 
         assertThat(ranOn.get(1, TimeUnit.MINUTES).getName()).isEqualTo("worker");
+    }
+
+    private void task() {
+        ranOn.complete(Thread.currentThread());
     }
 
     private static ThreadScheduler closed(OnClose onClose) {

@@ -429,7 +429,7 @@ class RpcServerLimitsTest {
                 .hasMessage("frameBytesMax must be between 64 and 268435456, got 0");
         assertThatThrownBy(() -> LIMITS.toBuilder().idleTimeout(Duration.ZERO).build())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("idleTimeout PT0S");
+                .hasMessageContaining("idleTimeout must be between 1 ms and PT24H, got PT0S");
     }
 
     @Test
