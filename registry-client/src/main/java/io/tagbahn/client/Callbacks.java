@@ -55,7 +55,7 @@ final class Callbacks implements Executor {
     }
 
     /** Notifies a listener. Its exceptions are logged and otherwise ignored. */
-    void tell(Runnable listener) {
+    void notifyListener(Runnable listener) {
         try {
             executor.execute(() -> guarded(listener));
         } catch (RejectedExecutionException e) {

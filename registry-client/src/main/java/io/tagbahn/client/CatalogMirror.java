@@ -28,25 +28,25 @@ final class CatalogMirror {
 
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Duration PAGE = Duration.ofSeconds(10);
-    private static final Duration TELL_AGAIN = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final CompletionStage<Void> NOTHING = CompletableFuture.completedFuture(null);
     private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
-    private final PollingContext loops;
+    private final PollingContext polling;
     private final int entriesMax;
     private final Listener listener;
     private Set<String> entries = new HashSet<>();
     /** A new snapshot that is still loading. */
-    private Optional<Set<String>> fresh = Optional.empty();
+    private Optional<Set<String>> loading = Optional.empty();
 
     private Optional<String> token = Optional.empty();
     private int failures;
-    private long answeredNanos;
+    private long respondedNanos;
     private volatile boolean closed;
 
     /** @param entriesMax the mirror stops if a snapshot has more entries than this */
-    CatalogMirror(PollingContext loops, int entriesMax, Listener listener) {
-        this.loops = loops;
+    CatalogMirror(PollingContext polling, int entriesMax, Listener listener) {
+        this.polling = polling;
         this.entriesMax = entriesMax;
         this.listener = listener;
     }
@@ -56,89 +56,90 @@ final class CatalogMirror {
     }
 
     private void read(Duration wait) {
-        if (closed || loops.isClosed().getAsBoolean()) {
+        if (closed || polling.isClosed().getAsBoolean()) {
             return;
         }
-        CompletionStage<CatalogPage> call = loops.guard()
-                .waitingCall(
+        CompletionStage<CatalogPage> call = polling.calls()
+                .longPoll(
                         wait.plus(PAGE).multipliedBy(2),
-                        new RegistryCalls.Stay(),
-                        (node, context) -> node.meaning().catalog(token, wait, context));
+                        new RegistryCalls.NodeAffinity(),
+                        (node, context) -> node.semantics().catalog(token, wait, context));
         call.whenComplete((page, error) -> {
             if (closed) {
                 return;
             }
             if (error == null) {
                 failures = 0;
-                long nowNanos = loops.nanos().getAsLong();
-                Duration pause = page.more() ? Duration.ZERO : loops.pauseSince(answeredNanos);
-                answeredNanos = nowNanos + pause.toNanos();
-                take(page).whenComplete((done, failed) -> goOn(pause, page.more() ? Duration.ZERO : WAIT));
+                long nowNanos = polling.nanos().getAsLong();
+                Duration pause = page.more() ? Duration.ZERO : polling.pauseSince(respondedNanos);
+                respondedNanos = nowNanos + pause.toNanos();
+                applyPage(page).whenComplete((done, failed) -> scheduleRead(pause, page.more() ? Duration.ZERO : WAIT));
             } else {
-                again(Failures.of(error));
+                retryAfterFailure(Failures.of(error));
             }
         });
     }
 
-    private void again(RegistryException error) {
+    private void retryAfterFailure(RegistryException error) {
         log.debug("cannot update the catalog mirror: {}", error.getMessage());
-        goOn(loops.pauseAfter(failures++), Duration.ZERO);
+        scheduleRead(polling.pauseAfter(failures++), Duration.ZERO);
     }
 
-    private void goOn(Duration pause, Duration wait) {
-        closed |= !loops.after(pause, () -> read(wait));
+    private void scheduleRead(Duration pause, Duration wait) {
+        closed |= !polling.after(pause, () -> read(wait));
     }
 
     /** Notifies the listener and retries until it succeeds, because later changes build on this one. */
-    private CompletionStage<Void> tell(List<String> added, List<String> removed) {
-        CompletionStage<Void> told;
+    private CompletionStage<Void> notifyListener(List<String> added, List<String> removed) {
+        CompletionStage<Void> notified;
         try {
-            told = listener.changed(added, removed);
+            notified = listener.changed(added, removed);
         } catch (RuntimeException e) {
-            told = CompletableFuture.failedFuture(e);
+            notified = CompletableFuture.failedFuture(e);
         }
-        return told.exceptionallyCompose(error -> {
+        return notified.exceptionallyCompose(error -> {
             log.debug("cannot apply a catalog change; retrying", error);
             CompletableFuture<Void> done = new CompletableFuture<>();
-            boolean going = !closed
-                    && loops.after(
-                            TELL_AGAIN, () -> tell(added, removed).whenComplete((ok, failed) -> done.complete(null)));
-            closed |= !going;
-            return going ? done : NOTHING;
+            boolean scheduled = !closed
+                    && polling.after(
+                            RETRY_DELAY,
+                            () -> notifyListener(added, removed).whenComplete((ok, failed) -> done.complete(null)));
+            closed |= !scheduled;
+            return scheduled ? done : NOTHING;
         });
     }
 
-    private CompletionStage<Void> take(CatalogPage page) {
+    private CompletionStage<Void> applyPage(CatalogPage page) {
         token = Optional.of(page.token());
         if (page.reset()) {
-            fresh = Optional.of(new HashSet<>());
+            loading = Optional.of(new HashSet<>());
         }
-        if (fresh.isPresent()) {
-            Set<String> filling = fresh.get();
-            filling.addAll(page.added());
-            if (filling.size() > entriesMax) {
+        if (loading.isPresent()) {
+            Set<String> snapshot = loading.get();
+            snapshot.addAll(page.added());
+            if (snapshot.size() > entriesMax) {
                 log.error(
                         "stopped mirroring the catalog: the registry has more than {} "
                                 + "entries; raise inference.entriesMax",
                         entriesMax);
                 closed = true;
             } else if (!page.more()) {
-                fresh = Optional.empty();
-                return replaceBy(filling);
+                loading = Optional.empty();
+                return replaceBy(snapshot);
             }
             return NOTHING;
         }
         List<String> removed = page.removed().stream().filter(entries::remove).toList();
         List<String> added = page.added().stream().filter(entries::add).toList();
-        return added.isEmpty() && removed.isEmpty() ? NOTHING : tell(added, removed);
+        return added.isEmpty() && removed.isEmpty() ? NOTHING : notifyListener(added, removed);
     }
 
-    private CompletionStage<Void> replaceBy(Set<String> whole) {
+    private CompletionStage<Void> replaceBy(Set<String> snapshot) {
         Set<String> before = entries;
-        entries = whole;
-        return tell(
-                whole.stream().filter(entry -> !before.contains(entry)).toList(),
-                before.stream().filter(entry -> !whole.contains(entry)).toList());
+        entries = snapshot;
+        return notifyListener(
+                snapshot.stream().filter(entry -> !before.contains(entry)).toList(),
+                before.stream().filter(entry -> !snapshot.contains(entry)).toList());
     }
 
     void close() {

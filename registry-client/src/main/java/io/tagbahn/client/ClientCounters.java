@@ -20,7 +20,7 @@ final class ClientCounters {
     final LongAdder refreshesFailed = new LongAdder();
     final LongAdder staleAnswers = new LongAdder();
 
-    CallCounters counters(NodePicker nodes) {
+    CallCounters snapshot(NodePicker nodes) {
         return new CallCounters(
                 calls.sum(),
                 attempts.sum(),

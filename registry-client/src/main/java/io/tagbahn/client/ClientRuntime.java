@@ -37,7 +37,7 @@ final class ClientRuntime implements AutoCloseable {
     private static final int INFERENCES_WAITING_MAX = 1_000;
 
     /** Larger cache files are neither read nor written. */
-    private static final long KEPT_FILE_BYTES_MAX = 512L << 20;
+    private static final long CACHE_FILE_BYTES_MAX = 512L << 20;
 
     private static final long IDLE_SECONDS = 10;
     private static final Logger log = LoggerFactory.getLogger(ClientRuntime.class);
@@ -50,17 +50,17 @@ final class ClientRuntime implements AutoCloseable {
     private final Callbacks callbacks;
     private final ThreadPoolExecutor inference;
     private final EventLoops loops;
-    private final ClientCounters tally = new ClientCounters();
+    private final ClientCounters counters = new ClientCounters();
     private final NodePicker nodes;
-    private final RegistryCalls guard;
+    private final RegistryCalls calls;
     private final LeaseKeeper keeper;
-    private final DiscoveryCache kept;
-    private final Optional<DiscoveryCacheWriter> saver;
+    private final DiscoveryCache cache;
+    private final Optional<DiscoveryCacheWriter> cacheWriter;
     private boolean closed;
     private volatile boolean ended;
     private final AtomicBoolean hooked = new AtomicBoolean();
-    private volatile Runnable ending = this::close;
-    private final Thread hook = new Thread(() -> ending.run(), NAME + "-shutdown");
+    private volatile Runnable shutdownAction = this::close;
+    private final Thread hook = new Thread(() -> shutdownAction.run(), NAME + "-shutdown");
 
     private ClientRuntime(
             RegistryClientConfig config, InstantSource clock, LongSupplier nanos, RandomGenerator random) {
@@ -77,16 +77,16 @@ final class ClientRuntime implements AutoCloseable {
                 .forEach(address -> given.put(address, config.nodes().here().distanceTo(Locality.UNKNOWN)));
         this.nodes = new NodePicker(
                 given, this::node, config.call().avoidFailedFor(), config.call().avoidFailedMax(), nanos, random);
-        this.guard = new RegistryCalls(nodes, config.call(), config::context, timer, nanos, random, tally);
-        this.keeper = new LeaseKeeper(guard, config, timer, callbacks, clock, nanos, random);
-        this.kept = new DiscoveryCache(loops(), config.kept(), tally);
-        this.saver = config.kept()
+        this.calls = new RegistryCalls(nodes, config.call(), config::context, timer, nanos, random, counters);
+        this.keeper = new LeaseKeeper(calls, config, timer, callbacks, clock, nanos, random);
+        this.cache = new DiscoveryCache(polling(), config.kept(), counters);
+        this.cacheWriter = config.kept()
                 .file()
                 .map(path -> new DiscoveryCacheWriter(
-                        kept, new DiscoveryCacheFile(path, KEPT_FILE_BYTES_MAX, clock), timer, NAME + "-kept"));
-        saver.ifPresent(DiscoveryCacheWriter::start);
+                        cache, new DiscoveryCacheFile(path, CACHE_FILE_BYTES_MAX, clock), timer, NAME + "-kept"));
+        cacheWriter.ifPresent(DiscoveryCacheWriter::start);
         if (config.nodes().following()) {
-            new NodeListRefresher(loops(), nodes, config, this::node, () -> tally.calls.sum() > 0).start();
+            new NodeListRefresher(polling(), nodes, config, this::node, () -> counters.calls.sum() > 0).start();
         }
     }
 
@@ -161,15 +161,15 @@ final class ClientRuntime implements AutoCloseable {
     }
 
     CallCounters counters() {
-        return tally.counters(nodes);
+        return counters.snapshot(nodes);
     }
 
-    RegistryCalls guard() {
-        return guard;
+    RegistryCalls calls() {
+        return calls;
     }
 
-    DiscoveryCache kept() {
-        return kept;
+    DiscoveryCache cache() {
+        return cache;
     }
 
     LeaseKeeper keeper() {
@@ -181,8 +181,8 @@ final class ClientRuntime implements AutoCloseable {
     }
 
     /** Returns the context for polling loops, which run until the client is closed. */
-    PollingContext loops() {
-        return new PollingContext(guard, timer, nanos, random, this::isClosed);
+    PollingContext polling() {
+        return new PollingContext(calls, timer, nanos, random, this::isClosed);
     }
 
     boolean isClosed() {
@@ -194,16 +194,16 @@ final class ClientRuntime implements AutoCloseable {
         return inference;
     }
 
-    <T> T awaitRead(CompletableFuture<T> answer) {
-        return Failures.await(answer, config.call().readTimeout());
+    <T> T awaitRead(CompletableFuture<T> result) {
+        return Failures.await(result, config.call().readTimeout());
     }
 
-    <T> T awaitWrite(CompletableFuture<T> answer) {
-        return Failures.await(answer, config.call().writeTimeout());
+    <T> T awaitWrite(CompletableFuture<T> result) {
+        return Failures.await(result, config.call().writeTimeout());
     }
 
-    <T> T awaitQuery(CompletableFuture<T> answer) {
-        return Failures.await(answer, config.inference().timeout());
+    <T> T awaitQuery(CompletableFuture<T> result) {
+        return Failures.await(result, config.inference().timeout());
     }
 
     void closeOnShutdown() {
@@ -214,11 +214,11 @@ final class ClientRuntime implements AutoCloseable {
 
     /** Installs a shutdown hook that deregisters, waits for {@code drain}, stops the service and closes the client. */
     void closeOnShutdown(Duration drain, Runnable stopService) {
-        ending = () -> leave(drain, stopService);
+        shutdownAction = () -> drainAndStop(drain, stopService);
         closeOnShutdown();
     }
 
-    private void leave(Duration drain, Runnable stopService) {
+    private void drainAndStop(Duration drain, Runnable stopService) {
         try {
             deregisterAll();
             TimeUnit.NANOSECONDS.sleep(drain.toNanos());
@@ -253,10 +253,10 @@ final class ClientRuntime implements AutoCloseable {
         ended = true;
         unhook();
         deregisterAll();
-        guard.close();
+        calls.close();
         nodes.closeAll();
         timer.close();
-        saver.ifPresent(DiscoveryCacheWriter::close);
+        cacheWriter.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
         callbacks.close();
         loops.close();

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class CoalescingTask {
 
-    private static final Duration AGAIN = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final ExecutorService thread;
     private final Scheduler timer;
@@ -28,7 +28,7 @@ final class CoalescingTask {
     }
 
     /** Ensures that the task runs once after this call. */
-    void ask() {
+    void request() {
         if (waiting.compareAndSet(false, true)) {
             offer();
         }
@@ -53,7 +53,7 @@ final class CoalescingTask {
 
     private void offerAgain() {
         try {
-            timer.after(AGAIN, this::offer);
+            timer.after(RETRY_DELAY, this::offer);
         } catch (RejectedExecutionException e) {
             ended = true; // the client is closed
         }

@@ -46,22 +46,22 @@ final class DiscoveryCache {
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCache.class);
 
     /** The cache entry of one query. Guarded by the cache's lock. */
-    private static final class Kept<A> {
-        private final LookupQuery<A> question;
+    private static final class Entry<A> {
+        private final LookupQuery<A> query;
         /** The last complete result. */
         private Optional<A> good = Optional.empty();
 
         private long goodAtNanos;
         /** The result that is served: the last complete one, or that merged with a newer, partial one. */
-        private Optional<A> shown = Optional.empty();
+        private Optional<A> served = Optional.empty();
 
         /** Present if the registry reported no instances. */
         private Optional<NoPeersAvailable> none = Optional.empty();
         /** Whether the entry is being refreshed in the background, and so may be served without a call. */
-        private boolean followed;
+        private boolean refreshing;
 
         /** Whether the served result contains data that the registry has not confirmed. */
-        private boolean doubted;
+        private boolean unconfirmed;
 
         private int failures;
         /** Sequence number of the last scheduled refresh. Earlier ones are ignored. */
@@ -73,21 +73,21 @@ final class DiscoveryCache {
         private long usedAtNanos;
         private long bytes;
         private boolean evicted;
-        private Optional<CompletableFuture<A>> underWay = Optional.empty();
+        private Optional<CompletableFuture<A>> inFlight = Optional.empty();
 
-        Kept(LookupQuery<A> question) {
-            this.question = question;
+        Entry(LookupQuery<A> query) {
+            this.query = query;
         }
     }
 
     /** The outcome of a call: a result, possibly stale, or an error. */
-    private record Outcome<A>(Optional<A> answer, Optional<RegistryException> error, boolean stale) {
-        static <A> Outcome<A> of(A answer) {
-            return new Outcome<>(Optional.of(answer), Optional.empty(), false);
+    private record Outcome<A>(Optional<A> result, Optional<RegistryException> error, boolean stale) {
+        static <A> Outcome<A> of(A result) {
+            return new Outcome<>(Optional.of(result), Optional.empty(), false);
         }
 
-        static <A> Outcome<A> stale(A answer) {
-            return new Outcome<>(Optional.of(answer), Optional.empty(), true);
+        static <A> Outcome<A> stale(A result) {
+            return new Outcome<>(Optional.of(result), Optional.empty(), true);
         }
 
         static <A> Outcome<A> of(RegistryException error) {
@@ -95,82 +95,82 @@ final class DiscoveryCache {
         }
     }
 
-    private final PollingContext loops;
+    private final PollingContext polling;
     private final KeptConfig config;
-    private final ClientCounters tally;
+    private final ClientCounters counters;
     /** In least-recently-used order. Guarded by this, as are the fields below. */
-    private final Map<LookupQuery<?>, Kept<?>> byQuestion = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
-    private boolean gone;
-    private boolean refilling;
-    private long backAtNanos;
+    private boolean outage;
+    private boolean inGracePeriod;
+    private long recoveredAtNanos;
     private long version;
 
-    DiscoveryCache(PollingContext loops, KeptConfig config, ClientCounters tally) {
-        this.loops = loops;
+    DiscoveryCache(PollingContext polling, KeptConfig config, ClientCounters counters) {
+        this.polling = polling;
         this.config = config;
-        this.tally = tally;
+        this.counters = counters;
     }
 
     /** Resolves a query. The future fails only with a {@link RegistryException}. */
-    <A> CompletableFuture<A> answer(LookupQuery<A> question) {
+    <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
         if (config.entriesMax() == 0) {
-            return asked(question);
+            return fetch(query);
         }
         if (config.refreshEvery().isZero()) {
-            return asked(question)
-                    .handle((answer, error) -> settled(question, answer, error))
-                    .thenCompose(this::handOut);
+            return fetch(query)
+                    .handle((result, error) -> applyResponse(query, result, error))
+                    .thenCompose(this::toFuture);
         }
-        return fromMemory(question);
+        return fromMemory(query);
     }
 
-    private <A> CompletableFuture<A> handOut(Outcome<A> outcome) {
+    private <A> CompletableFuture<A> toFuture(Outcome<A> outcome) {
         if (outcome.stale()) {
-            tally.staleAnswers.increment();
+            counters.staleAnswers.increment();
         }
         return outcome.error()
                 .<CompletableFuture<A>>map(CompletableFuture::failedFuture)
                 .orElseGet(
-                        () -> CompletableFuture.completedFuture(outcome.answer().orElseThrow()));
+                        () -> CompletableFuture.completedFuture(outcome.result().orElseThrow()));
     }
 
-    private <A> CompletableFuture<A> asked(LookupQuery<A> question) {
-        return loops.guard().read(question::ask);
+    private <A> CompletableFuture<A> fetch(LookupQuery<A> query) {
+        return polling.calls().read(query::send);
     }
 
     // ------------------------------------------------------------ background refresh
 
-    private <A> CompletableFuture<A> fromMemory(LookupQuery<A> question) {
+    private <A> CompletableFuture<A> fromMemory(LookupQuery<A> query) {
         CompletableFuture<A> first;
         synchronized (this) {
-            long now = loops.nanos().getAsLong();
-            Kept<A> kept = kept(question);
-            kept.usedAtNanos = now;
-            if (kept.followed) {
-                return handOut(remembered(kept, now));
+            long now = polling.nanos().getAsLong();
+            Entry<A> entry = entry(query);
+            entry.usedAtNanos = now;
+            if (entry.refreshing) {
+                return toFuture(cachedOutcome(entry, now));
             }
-            if (kept.underWay.isPresent()) {
-                return kept.underWay.get().copy();
+            if (entry.inFlight.isPresent()) {
+                return entry.inFlight.get().copy();
             }
             first = new CompletableFuture<>();
-            kept.underWay = Optional.of(first);
+            entry.inFlight = Optional.of(first);
         }
-        CompletionStage<A> stage = asked(question);
-        stage.whenComplete((answer, error) -> {
-            Outcome<A> outcome = settled(question, answer, error);
+        CompletionStage<A> stage = fetch(query);
+        stage.whenComplete((result, error) -> {
+            Outcome<A> outcome = applyResponse(query, result, error);
             synchronized (this) {
-                Kept<A> kept = kept(question);
-                kept.underWay = Optional.empty();
-                if (kept.shown.isEmpty() && kept.none.isEmpty()) {
-                    forget(kept);
-                } else if (!kept.followed) {
-                    kept.followed = true;
-                    follow(kept, part(0.2));
+                Entry<A> entry = entry(query);
+                entry.inFlight = Optional.empty();
+                if (entry.served.isEmpty() && entry.none.isEmpty()) {
+                    forget(entry);
+                } else if (!entry.refreshing) {
+                    entry.refreshing = true;
+                    scheduleRefresh(entry, jitteredInterval(0.2));
                 }
             }
-            CompletionStage<A> handedOut = handOut(outcome);
+            CompletionStage<A> handedOut = toFuture(outcome);
             handedOut.whenComplete((handed, failure) -> {
                 if (failure == null) {
                     first.complete(handed);
@@ -182,125 +182,125 @@ final class DiscoveryCache {
         return first.copy();
     }
 
-    private <A> Outcome<A> remembered(Kept<A> kept, long now) {
-        if (kept.none.isPresent()) {
-            return Outcome.of(kept.none.get());
+    private <A> Outcome<A> cachedOutcome(Entry<A> entry, long now) {
+        if (entry.none.isPresent()) {
+            return Outcome.of(entry.none.get());
         }
-        boolean stale = kept.failures > 0 || kept.doubted;
-        A shown = kept.shown.orElseThrow();
-        boolean degraded = stale || kept.question.isDegraded(shown);
-        A aged = kept.question.aged(shown, degraded, new Freshness(age(kept, now), stale));
+        boolean stale = entry.failures > 0 || entry.unconfirmed;
+        A shown = entry.served.orElseThrow();
+        boolean degraded = stale || entry.query.isDegraded(shown);
+        A aged = entry.query.aged(shown, degraded, new Freshness(age(entry, now), stale));
         return stale ? Outcome.stale(aged) : Outcome.of(aged);
     }
 
-    private static Duration age(Kept<?> kept, long now) {
-        return Duration.ofNanos(Math.max(0, now - kept.goodAtNanos));
+    private static Duration age(Entry<?> entry, long now) {
+        return Duration.ofNanos(Math.max(0, now - entry.goodAtNanos));
     }
 
     /** Schedules the next periodic refresh, superseding any that was scheduled before. */
-    private void follow(Kept<?> kept, Duration delay) {
+    private void scheduleRefresh(Entry<?> entry, Duration delay) {
         int turn;
         synchronized (this) {
-            turn = ++kept.turn;
-            kept.dueAtNanos = OptionalLong.of(loops.nanos().getAsLong() + delay.toNanos());
+            turn = ++entry.turn;
+            entry.dueAtNanos = OptionalLong.of(polling.nanos().getAsLong() + delay.toNanos());
         }
-        loops.after(delay, () -> refresh(kept, turn));
+        polling.after(delay, () -> refresh(entry, turn));
     }
 
-    private <A> void refresh(Kept<A> kept, int turn) {
+    private <A> void refresh(Entry<A> entry, int turn) {
         synchronized (this) {
-            if (turn != kept.turn) {
+            if (turn != entry.turn) {
                 return;
             }
-            kept.dueAtNanos = OptionalLong.empty();
-            long idleNanos = loops.nanos().getAsLong() - kept.usedAtNanos;
-            boolean wanted = !kept.evicted && idleNanos < config.idleAfter().toNanos();
-            if (!wanted || loops.isClosed().getAsBoolean()) {
-                kept.followed = false;
+            entry.dueAtNanos = OptionalLong.empty();
+            long idleNanos = polling.nanos().getAsLong() - entry.usedAtNanos;
+            boolean wanted = !entry.evicted && idleNanos < config.idleAfter().toNanos();
+            if (!wanted || polling.isClosed().getAsBoolean()) {
+                entry.refreshing = false;
                 return;
             }
         }
-        tally.refreshes.increment();
-        CompletionStage<A> stage = loops.guard().refresh(kept.question::ask);
-        stage.whenComplete((answer, error) -> {
-            Duration delay = part(0.8);
+        counters.refreshes.increment();
+        CompletionStage<A> stage = polling.calls().refresh(entry.query::send);
+        stage.whenComplete((result, error) -> {
+            Duration delay = jitteredInterval(0.8);
             try {
-                refreshed(kept, answer, error);
-                delay = next(kept, error);
+                refreshed(entry, result, error);
+                delay = next(entry, error);
             } catch (RuntimeException e) {
                 log.warn("cannot cache a discovery result", e); // the refresh is still rescheduled
             } finally {
-                follow(kept, delay);
+                scheduleRefresh(entry, delay);
             }
         });
     }
 
-    private synchronized <A> void refreshed(Kept<A> kept, @Nullable A answer, @Nullable Throwable error) {
-        if (!kept.evicted) {
-            settled(kept.question, answer, error);
+    private synchronized <A> void refreshed(Entry<A> entry, @Nullable A result, @Nullable Throwable error) {
+        if (!entry.evicted) {
+            applyResponse(entry.query, result, error);
         }
     }
 
-    private Duration next(Kept<?> kept, @Nullable Throwable error) {
+    private Duration next(Entry<?> entry, @Nullable Throwable error) {
         int failures;
         synchronized (this) {
-            failures = kept.failures;
+            failures = entry.failures;
         }
         if (failures == 0) {
-            return part(0.8);
+            return jitteredInterval(0.8);
         }
-        tally.refreshesFailed.increment();
+        counters.refreshesFailed.increment();
         if (error != null && Failures.of(error) instanceof Overloaded overloaded) {
-            Duration asked = overloaded
+            Duration retryAfter = overloaded
                     .retryAfter()
                     .map(each -> each.compareTo(RetryAfterWindows.MAX) < 0 ? each : RetryAfterWindows.MAX)
                     .orElse(Duration.ZERO);
-            return asked.compareTo(config.refreshEvery()) > 0 ? asked : part(0.8);
+            return retryAfter.compareTo(config.refreshEvery()) > 0 ? retryAfter : jitteredInterval(0.8);
         }
         long interval = config.refreshEvery().toNanos();
         long cap = Math.min(interval, (interval / 4) << Math.min(failures - 1, 10));
-        return Duration.ofNanos((long) (cap * (0.8 + 0.2 * loops.random().nextDouble())));
+        return Duration.ofNanos((long) (cap * (0.8 + 0.2 * polling.random().nextDouble())));
     }
 
     /** Returns a random fraction of the refresh interval, between {@code from} and 1. */
-    private Duration part(double from) {
-        double part = from + (1 - from) * loops.random().nextDouble();
+    private Duration jitteredInterval(double from) {
+        double part = from + (1 - from) * polling.random().nextDouble();
         return Duration.ofNanos((long) (config.refreshEvery().toNanos() * part));
     }
 
     // ------------------------------------------------------------ applying responses
 
-    private synchronized <A> Outcome<A> settled(
-            LookupQuery<A> question, @Nullable A answer, @Nullable Throwable error) {
-        long now = loops.nanos().getAsLong();
-        if (answer != null) {
-            back(now);
-            return answered(kept(question), answer, now);
+    private synchronized <A> Outcome<A> applyResponse(
+            LookupQuery<A> query, @Nullable A result, @Nullable Throwable error) {
+        long now = polling.nanos().getAsLong();
+        if (result != null) {
+            recordAvailable(now);
+            return applyResult(entry(query), result, now);
         }
         RegistryException cause =
                 Failures.of(error == null ? new IllegalStateException("the call completed without a result") : error);
         if (cause instanceof NoPeersAvailable nothing) {
-            back(now);
-            return nothing(kept(question), nothing, now);
+            recordAvailable(now);
+            return applyEmpty(entry(query), nothing, now);
         }
         if (!isOutage(cause)) {
-            back(now);
-            Kept<?> refused = byQuestion.get(question);
+            recordAvailable(now);
+            Entry<?> refused = entries.get(query);
             if (refused != null) {
-                refused.doubted = true; // the cached result was not confirmed
+                refused.unconfirmed = true; // the cached result was not confirmed
             }
             return Outcome.of(cause);
         }
-        gone |= !(cause instanceof Overloaded || cause instanceof RegistryFault);
-        Kept<A> kept = kept(question);
-        kept.failures++;
-        if (kept.good.isEmpty()) {
-            if (kept.none.isEmpty()) {
-                forget(kept); // nothing to fall back on
+        outage |= !(cause instanceof Overloaded || cause instanceof RegistryFault);
+        Entry<A> entry = entry(query);
+        entry.failures++;
+        if (entry.good.isEmpty()) {
+            if (entry.none.isEmpty()) {
+                forget(entry); // nothing to fall back on
             }
             return Outcome.of(cause);
         }
-        return standIn(kept, now);
+        return serveStale(entry, now);
     }
 
     private static boolean isOutage(RegistryException cause) {
@@ -311,128 +311,128 @@ final class DiscoveryCache {
                 || cause instanceof RegistryFault;
     }
 
-    private void back(long now) {
-        if (gone) {
-            gone = false;
-            refilling = true;
-            backAtNanos = now;
+    private void recordAvailable(long now) {
+        if (outage) {
+            outage = false;
+            inGracePeriod = true;
+            recoveredAtNanos = now;
             refreshWhatFailed(now);
         }
-        refilling &= now - backAtNanos < config.refillTime().toNanos();
+        inGracePeriod &= now - recoveredAtNanos < config.refillTime().toNanos();
     }
 
     /** Spreads the refreshes of queries that failed during the outage over the next interval. */
     private void refreshWhatFailed(long now) {
-        for (Kept<?> kept : byQuestion.values()) {
-            if (kept.followed && kept.failures > 0 && kept.dueAtNanos.isPresent()) {
-                double part = SOON * loops.random().nextDouble();
+        for (Entry<?> entry : entries.values()) {
+            if (entry.refreshing && entry.failures > 0 && entry.dueAtNanos.isPresent()) {
+                double part = SOON * polling.random().nextDouble();
                 Duration delay = Duration.ofNanos((long) (config.refreshEvery().toNanos() * part));
-                if (now + delay.toNanos() - kept.dueAtNanos.getAsLong() < 0) {
-                    follow(kept, delay);
+                if (now + delay.toNanos() - entry.dueAtNanos.getAsLong() < 0) {
+                    scheduleRefresh(entry, delay);
                 }
             }
         }
     }
 
-    private <A> Outcome<A> standIn(Kept<A> kept, long now) {
-        A good = kept.good.orElseThrow();
-        kept.shown = kept.good;
-        kept.doubted = true;
-        return Outcome.stale(kept.question.aged(good, true, new Freshness(age(kept, now), true)));
+    private <A> Outcome<A> serveStale(Entry<A> entry, long now) {
+        A good = entry.good.orElseThrow();
+        entry.served = entry.good;
+        entry.unconfirmed = true;
+        return Outcome.stale(entry.query.aged(good, true, new Freshness(age(entry, now), true)));
     }
 
-    private <A> Outcome<A> answered(Kept<A> kept, A answer, long now) {
-        LookupQuery<A> question = kept.question;
-        kept.failures = 0;
-        kept.none = Optional.empty();
-        boolean young = now - kept.goodAtNanos < config.refillTime().toNanos();
-        boolean doubtful = refilling || (question.isDegraded(answer) && young);
-        if (kept.good.isEmpty() || !doubtful || question.covers(answer, kept.good.get())) {
-            take(kept, answer, now);
-            return Outcome.of(answer);
+    private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
+        LookupQuery<A> query = entry.query;
+        entry.failures = 0;
+        entry.none = Optional.empty();
+        boolean young = now - entry.goodAtNanos < config.refillTime().toNanos();
+        boolean suspect = inGracePeriod || (query.isDegraded(result) && young);
+        if (entry.good.isEmpty() || !suspect || query.covers(result, entry.good.get())) {
+            store(entry, result, now);
+            return Outcome.of(result);
         }
-        A both = question.united(answer, kept.good.get());
-        kept.shown = Optional.of(both);
-        kept.doubted = true;
-        return Outcome.stale(question.aged(both, true, new Freshness(age(kept, now), true)));
+        A merged = query.merge(result, entry.good.get());
+        entry.served = Optional.of(merged);
+        entry.unconfirmed = true;
+        return Outcome.stale(query.aged(merged, true, new Freshness(age(entry, now), true)));
     }
 
-    private <A> Outcome<A> nothing(Kept<A> kept, NoPeersAvailable nothing, long now) {
-        kept.failures = 0;
-        if (refilling && kept.good.isPresent()) {
-            return standIn(kept, now);
+    private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {
+        entry.failures = 0;
+        if (inGracePeriod && entry.good.isPresent()) {
+            return serveStale(entry, now);
         }
-        kept.good = Optional.empty();
-        kept.shown = Optional.empty();
-        kept.doubted = false;
-        kept.none = Optional.of(nothing);
+        entry.good = Optional.empty();
+        entry.served = Optional.empty();
+        entry.unconfirmed = false;
+        entry.none = Optional.of(nothing);
         version++;
-        weigh(kept, 0);
+        weigh(entry, 0);
         return Outcome.of(nothing);
     }
 
-    private <A> void take(Kept<A> kept, A answer, long now) {
-        kept.good = Optional.of(answer);
-        kept.shown = kept.good;
-        kept.doubted = false;
-        kept.goodAtNanos = now;
+    private <A> void store(Entry<A> entry, A result, long now) {
+        entry.good = Optional.of(result);
+        entry.served = entry.good;
+        entry.unconfirmed = false;
+        entry.goodAtNanos = now;
         version++;
-        weigh(kept, kept.question.bytes(answer));
+        weigh(entry, entry.query.bytes(result));
     }
 
     // ------------------------------------------------------------ eviction
 
     /** Returns the entry of a query, creating it if needed, and marks it most recently used. */
     @SuppressWarnings("unchecked") // an entry has the result type of its query
-    private <A> Kept<A> kept(LookupQuery<A> question) {
-        Kept<A> known = (Kept<A>) byQuestion.get(question);
+    private <A> Entry<A> entry(LookupQuery<A> query) {
+        Entry<A> known = (Entry<A>) entries.get(query);
         if (known != null) {
             return known;
         }
-        Kept<A> fresh = new Kept<>(question);
-        fresh.usedAtNanos = loops.nanos().getAsLong();
-        byQuestion.put(question, fresh);
-        makeRoom();
+        Entry<A> fresh = new Entry<>(query);
+        fresh.usedAtNanos = polling.nanos().getAsLong();
+        entries.put(query, fresh);
+        evictOverflow();
         return fresh;
     }
 
-    private void forget(Kept<?> kept) {
-        if (kept.underWay.isEmpty()) {
-            evict(kept);
+    private void forget(Entry<?> entry) {
+        if (entry.inFlight.isEmpty()) {
+            evict(entry);
         }
     }
 
-    private void evict(Kept<?> kept) {
-        if (!kept.evicted) {
-            byQuestion.remove(kept.question);
-            bytes -= kept.bytes;
-            kept.evicted = true;
+    private void evict(Entry<?> entry) {
+        if (!entry.evicted) {
+            entries.remove(entry.query);
+            bytes -= entry.bytes;
+            entry.evicted = true;
         }
     }
 
-    private void weigh(Kept<?> kept, long newBytes) {
+    private void weigh(Entry<?> entry, long newBytes) {
         if (newBytes > config.bytesMax()) {
-            evict(kept); // it would evict everything else and still not fit
-        } else if (!kept.evicted) {
-            bytes += newBytes - kept.bytes;
-            kept.bytes = newBytes;
-            makeRoom();
+            evict(entry); // it would evict everything else and still not fit
+        } else if (!entry.evicted) {
+            bytes += newBytes - entry.bytes;
+            entry.bytes = newBytes;
+            evictOverflow();
         }
     }
 
-    private void makeRoom() {
-        Iterator<Kept<?>> oldest = byQuestion.values().iterator();
-        while (oldest.hasNext() && (byQuestion.size() > config.entriesMax() || bytes > config.bytesMax())) {
-            Kept<?> kept = oldest.next();
-            bytes -= kept.bytes;
-            kept.bytes = 0;
-            kept.evicted = true;
+    private void evictOverflow() {
+        Iterator<Entry<?>> oldest = entries.values().iterator();
+        while (oldest.hasNext() && (entries.size() > config.entriesMax() || bytes > config.bytesMax())) {
+            Entry<?> entry = oldest.next();
+            bytes -= entry.bytes;
+            entry.bytes = 0;
+            entry.evicted = true;
             oldest.remove();
         }
     }
 
     synchronized int size() {
-        return byQuestion.size();
+        return entries.size();
     }
 
     synchronized long bytes() {
@@ -442,7 +442,7 @@ final class DiscoveryCache {
     // ------------------------------------------------------------ persistence
 
     /** A complete result and its age. */
-    record Good<A>(LookupQuery<A> question, A answer, Duration age) {}
+    record CachedResult<A>(LookupQuery<A> query, A result, Duration age) {}
 
     /** Increases whenever a complete result changes. */
     synchronized long version() {
@@ -450,26 +450,26 @@ final class DiscoveryCache {
     }
 
     /** Returns all complete results, least recently used first. */
-    synchronized List<Good<?>> good() {
-        long now = loops.nanos().getAsLong();
-        List<Good<?>> good = new ArrayList<>();
-        byQuestion.values().forEach(kept -> addGood(kept, now, good));
+    synchronized List<CachedResult<?>> good() {
+        long now = polling.nanos().getAsLong();
+        List<CachedResult<?>> good = new ArrayList<>();
+        entries.values().forEach(entry -> addGood(entry, now, good));
         return good;
     }
 
-    private static <A> void addGood(Kept<A> kept, long now, List<Good<?>> good) {
-        kept.good.ifPresent(answer -> good.add(new Good<>(kept.question, answer, age(kept, now))));
+    private static <A> void addGood(Entry<A> entry, long now, List<CachedResult<?>> good) {
+        entry.good.ifPresent(result -> good.add(new CachedResult<>(entry.query, result, age(entry, now))));
     }
 
     /** Loads results saved by an earlier process. They serve as fallbacks until the registry responds. */
-    synchronized void restore(List<Good<?>> good) {
-        long now = loops.nanos().getAsLong();
+    synchronized void restore(List<CachedResult<?>> good) {
+        long now = polling.nanos().getAsLong();
         good.forEach(each -> restore(each, now));
     }
 
-    private <A> void restore(Good<A> good, long now) {
-        if (!byQuestion.containsKey(good.question())) {
-            take(kept(good.question()), good.answer(), now - good.age().toNanos());
+    private <A> void restore(CachedResult<A> good, long now) {
+        if (!entries.containsKey(good.query())) {
+            store(entry(good.query()), good.result(), now - good.age().toNanos());
         }
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.DiscoveryCache.Good;
+import io.tagbahn.client.DiscoveryCache.CachedResult;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiscoveryCacheFile {
 
-    private static final int MARK = 0x5442_4b41;
+    private static final int MAGIC = 0x5442_4b41;
     private static final int VERSION = 1;
     private static final int HEAD_BYTES = 2 * Integer.BYTES + Long.BYTES;
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCacheFile.class);
@@ -42,7 +42,7 @@ final class DiscoveryCacheFile {
         this.clock = clock;
     }
 
-    List<Good<?>> read() {
+    List<CachedResult<?>> read() {
         try {
             if (!Files.exists(path)) {
                 return List.of();
@@ -51,7 +51,7 @@ final class DiscoveryCacheFile {
                 throw new IOException("file size must be at most " + bytesMax + " bytes, got " + Files.size(path));
             }
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
-            if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MARK) {
+            if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MAGIC) {
                 throw new IOException("not a discovery cache file");
             }
             int version = bytes.getInt();
@@ -72,25 +72,26 @@ final class DiscoveryCacheFile {
     }
 
     /** Replaces the file. On failure, the old file is unchanged. */
-    void write(List<Good<?>> answers) throws IOException {
-        byte[] body = ThriftCacheCodec.toBytes(answers, clock.millis());
+    void write(List<CachedResult<?>> results) throws IOException {
+        byte[] body = ThriftCacheCodec.toBytes(results, clock.millis());
         if (body.length + (long) HEAD_BYTES > bytesMax) {
             throw new IOException("cached results take " + body.length + " bytes; the file size limit is " + bytesMax);
         }
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
-                .putInt(MARK)
+                .putInt(MAGIC)
                 .putInt(VERSION)
                 .putLong(sum(ByteBuffer.wrap(body)))
                 .flip();
-        Path whole = path.toAbsolutePath();
-        Path fresh = Files.createTempFile(whole.getParent(), whole.getFileName().toString(), ".new");
+        Path target = path.toAbsolutePath();
+        Path fresh =
+                Files.createTempFile(target.getParent(), target.getFileName().toString(), ".new");
         try {
             try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
                 writeAll(channel, head);
                 writeAll(channel, ByteBuffer.wrap(body));
                 channel.force(true);
             }
-            Files.move(fresh, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(fresh);
         }

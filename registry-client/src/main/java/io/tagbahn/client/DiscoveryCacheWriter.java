@@ -18,15 +18,15 @@ final class DiscoveryCacheWriter {
     private static final Duration EVERY = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCacheWriter.class);
 
-    private final DiscoveryCache answers;
+    private final DiscoveryCache cache;
     private final DiscoveryCacheFile file;
     private final Scheduler timer;
     private final ThreadPoolExecutor thread;
     private boolean failing; // accessed by one save at a time
     private long saved;
 
-    DiscoveryCacheWriter(DiscoveryCache answers, DiscoveryCacheFile file, Scheduler timer, String threadName) {
-        this.answers = answers;
+    DiscoveryCacheWriter(DiscoveryCache cache, DiscoveryCacheFile file, Scheduler timer, String threadName) {
+        this.cache = cache;
         this.file = file;
         this.timer = timer;
         // No queue: a save that would overlap a running one is skipped.
@@ -36,12 +36,12 @@ final class DiscoveryCacheWriter {
 
     /** Restores the cache from the file and starts saving periodically. */
     void start() {
-        answers.restore(file.read());
-        saved = answers.version();
-        again();
+        cache.restore(file.read());
+        saved = cache.version();
+        scheduleSave();
     }
 
-    private void again() {
+    private void scheduleSave() {
         try {
             timer.after(EVERY, this::begin);
         } catch (RejectedExecutionException e) {
@@ -51,13 +51,13 @@ final class DiscoveryCacheWriter {
 
     private void begin() {
         try {
-            if (answers.version() != saved()) {
+            if (cache.version() != saved()) {
                 thread.execute(this::save);
             }
         } catch (RejectedExecutionException e) {
             log.debug("skipping save: the previous one is still running or the client is closed", e);
         }
-        again();
+        scheduleSave();
     }
 
     private synchronized long saved() {
@@ -65,12 +65,12 @@ final class DiscoveryCacheWriter {
     }
 
     private synchronized void save() {
-        long version = answers.version();
+        long version = cache.version();
         if (version == saved) {
             return;
         }
         try {
-            file.write(answers.good());
+            file.write(cache.good());
             saved = version;
             failing = false;
         } catch (IOException e) {

@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
 /** Fetches all entries of the registry, page by page. */
 final class EntryPages {
 
-    private final RegistryCalls guard;
+    private final RegistryCalls calls;
     private final Optional<String> prefix;
     private final int entriesMax;
     private final QueryDeadline deadline;
     private final List<String> names = new ArrayList<>();
     private boolean degraded;
 
-    private EntryPages(RegistryCalls guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
-        this.guard = guard;
+    private EntryPages(RegistryCalls calls, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
+        this.calls = calls;
         this.prefix = prefix;
         this.entriesMax = entriesMax;
         this.deadline = deadline;
@@ -29,12 +29,12 @@ final class EntryPages {
 
     /** Returns all entries as one page. Fails as soon as one call fails. */
     static CompletableFuture<NamesPage> fetch(
-            RegistryCalls guard, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
-        return new EntryPages(guard, prefix, entriesMax, deadline).from(Optional.empty());
+            RegistryCalls calls, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
+        return new EntryPages(calls, prefix, entriesMax, deadline).from(Optional.empty());
     }
 
     private CompletableFuture<NamesPage> from(Optional<String> cursor) {
-        return guard.call(
+        return calls.call(
                         deadline.ofCall(),
                         Criticality.NORMAL,
                         (node, context) -> node.serviceNames(prefix, OptionalInt.empty(), cursor, context))

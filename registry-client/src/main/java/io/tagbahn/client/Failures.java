@@ -41,9 +41,9 @@ final class Failures {
      * @throws RegistryException the call's failure, or {@link OutcomeUnknown} on timeout or interruption (the interrupt
      *     flag stays set)
      */
-    static <T> T await(CompletableFuture<T> answer, Duration deadline) {
+    static <T> T await(CompletableFuture<T> result, Duration deadline) {
         try {
-            return answer.get(deadline.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
+            return result.get(deadline.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw of(e);
         } catch (TimeoutException e) {

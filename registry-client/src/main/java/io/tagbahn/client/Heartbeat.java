@@ -33,7 +33,7 @@ final class Heartbeat {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
-    private final RegistryCalls guard;
+    private final RegistryCalls calls;
     private final RegistryClientConfig config;
     private final Scheduler timer;
     private final LongSupplier nanos;
@@ -42,19 +42,19 @@ final class Heartbeat {
 
     private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
-    private int callsOut;
+    private int callsInFlight;
     private boolean failed;
     private boolean failing;
     private boolean stopped;
 
     Heartbeat(
-            RegistryCalls guard,
+            RegistryCalls calls,
             RegistryClientConfig config,
             Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
             LeaseKeeper keeper) {
-        this.guard = guard;
+        this.calls = calls;
         this.config = config;
         this.timer = timer;
         this.nanos = nanos;
@@ -64,7 +64,7 @@ final class Heartbeat {
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
     void soon(LeaseGrant grant) {
-        if (callsOut == 0) { // otherwise it is scheduled when the current heartbeat ends
+        if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(part(interval(grant), 0.5, 1.0));
         }
     }
@@ -85,7 +85,7 @@ final class Heartbeat {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
                         grant.instanceId(), lease.accepted.orElseThrow().generation()));
-                lease.asked(now);
+                lease.recordCall(now);
                 interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
                     keeper.lost(lease);
@@ -94,7 +94,7 @@ final class Heartbeat {
         }
         failed = false;
         for (int from = 0; from < refs.size(); from += LEASES_PER_CALL_MAX) {
-            callsOut++;
+            callsInFlight++;
             call(List.copyOf(refs.subList(from, Math.min(refs.size(), from + LEASES_PER_CALL_MAX))), interval, now);
         }
     }
@@ -102,12 +102,12 @@ final class Heartbeat {
     private void call(List<LeaseRef> refs, Duration interval, long sentAtNanos) {
         Duration timeout = min(config.call().writeTimeout(), interval.dividedBy(2));
         CompletionStage<HeartbeatResult> beaten =
-                guard.call(timeout, Criticality.CRITICAL, (node, context) -> node.heartbeat(refs, context));
+                calls.call(timeout, Criticality.CRITICAL, (node, context) -> node.heartbeat(refs, context));
         beaten.whenComplete((result, error) -> {
             try {
                 timer.execute(() -> {
                     if (error == null) {
-                        answered(refs, result, sentAtNanos);
+                        applyResponse(refs, result, sentAtNanos);
                     } else {
                         failed(Failures.of(error).toString());
                     }
@@ -119,7 +119,7 @@ final class Heartbeat {
         });
     }
 
-    private void answered(List<LeaseRef> refs, HeartbeatResult result, long sentAtNanos) {
+    private void applyResponse(List<LeaseRef> refs, HeartbeatResult result, long sentAtNanos) {
         Set<LeaseRef> unknown = new HashSet<>(result.unknown());
         Set<LeaseRef> superseded = new HashSet<>(result.superseded());
         for (LeaseRef ref : refs) {
@@ -143,8 +143,8 @@ final class Heartbeat {
 
     /** Schedules the next heartbeat once the last call of this one has completed. */
     private void ended() {
-        callsOut--;
-        if (callsOut > 0) {
+        callsInFlight--;
+        if (callsInFlight > 0) {
             return;
         }
         if (!failed && failing) {

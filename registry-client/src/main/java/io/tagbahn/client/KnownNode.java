@@ -46,7 +46,7 @@ final class KnownNode {
     private long ejectedAtNanos;
     private long ejectedUntilNanos;
     private int ejectionsInARow;
-    private long backAtNanos;
+    private long restoredAtNanos;
     private boolean probing;
     private long probeLapsesAtNanos;
     private boolean busy;
@@ -124,7 +124,7 @@ final class KnownNode {
     }
 
     /** Records a response of any kind, and its latency. */
-    void answered(long begunNanos, long nowNanos) {
+    void recordResponse(long begunNanos, long nowNanos) {
         synchronized (this) {
             latency = Optional.of(latency.map(known -> known.with(nowNanos - begunNanos, nowNanos, LATENCY_DECAY))
                     .orElseGet(() -> new PeakEwma(nowNanos - begunNanos, nowNanos)));
@@ -138,7 +138,7 @@ final class KnownNode {
         if (ejected && begunNanos - ejectedAtNanos >= 0) {
             ejected = false;
             probing = false;
-            backAtNanos = nowNanos;
+            restoredAtNanos = nowNanos;
         }
     }
 
@@ -162,7 +162,7 @@ final class KnownNode {
         }
         if (!ejected
                 && ejectionsInARow > 0
-                && nowNanos - backAtNanos >= times.max().toNanos()) {
+                && nowNanos - restoredAtNanos >= times.max().toNanos()) {
             ejectionsInARow = 0; // healthy for long enough to reset the backoff
         }
         long nanos = times.bound(ejectionsInARow++).toNanos();

@@ -74,21 +74,21 @@ final class LeaseKeeper {
     private volatile boolean closed;
 
     LeaseKeeper(
-            RegistryCalls guard,
+            RegistryCalls registryCalls,
             RegistryClientConfig config,
             Scheduler timer,
             Callbacks callbacks,
             InstantSource clock,
             LongSupplier nanos,
             RandomGenerator random) {
-        this.calls = new RegisteringCalls(guard, config, nanos);
+        this.calls = new RegisteringCalls(registryCalls, config, nanos);
         this.config = config;
         this.timer = timer;
         this.callbacks = callbacks;
         this.generations = new Generations(clock);
         this.nanos = nanos;
         this.random = random;
-        this.heartbeat = new Heartbeat(guard, config, timer, nanos, random, this);
+        this.heartbeat = new Heartbeat(registryCalls, config, timer, nanos, random, this);
     }
 
     /**
@@ -99,7 +99,7 @@ final class LeaseKeeper {
     Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
         Registration handle = new Registration(this, listener, new LeaseData(instance, tags, generations.next()));
         LeaseState lease = handle.lease();
-        lease.await(lease.wanted.generation(), handle.firstAnswer());
+        lease.await(lease.wanted.generation(), handle.firstResponse());
         synchronized (leases) {
             if (closed) {
                 throw new Unreachable("the client is closed");
@@ -131,15 +131,15 @@ final class LeaseKeeper {
     }
 
     private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
-        CompletableFuture<LeaseGrant> answer = new CompletableFuture<>();
+        CompletableFuture<LeaseGrant> result = new CompletableFuture<>();
         boolean posted = post(() -> {
             if (lease.state.isFinal()) {
-                answer.completeExceptionally(ended(lease));
+                result.completeExceptionally(ended(lease));
                 return;
             }
             LeaseData wanted = change.apply(lease.wanted);
-            if (!lease.await(wanted.generation(), answer)) {
-                answer.completeExceptionally(new Overloaded(
+            if (!lease.await(wanted.generation(), result)) {
+                result.completeExceptionally(new Overloaded(
                         LeaseState.UPDATES_WAITING_MAX + " updates of "
                                 + wanted.instance().id() + " are already pending; retry later",
                         Signal.RETRY_AFTER,
@@ -147,13 +147,13 @@ final class LeaseKeeper {
                 return;
             }
             lease.wanted = wanted;
-            lease.show();
+            lease.publish();
             send(lease);
         });
         if (!posted) {
-            answer.completeExceptionally(new Unreachable("the client is closed"));
+            result.completeExceptionally(new Unreachable("the client is closed"));
         }
-        return answer;
+        return result;
     }
 
     /** Ends a registration. Succeeds immediately if it has already ended. */
@@ -178,8 +178,8 @@ final class LeaseKeeper {
      */
     void abandon(LeaseState lease) {
         leases.remove(lease.handle.id(), lease);
-        CompletionStage<Void> told = deregister(lease, closeTimeout());
-        told.whenComplete((nothing, error) -> {
+        CompletionStage<Void> deregistered = deregister(lease, closeTimeout());
+        deregistered.whenComplete((nothing, error) -> {
             if (error != null) {
                 log.debug(
                         "abandoned the registration of {}; it may remain until its lease expires",
@@ -273,12 +273,12 @@ final class LeaseKeeper {
         lease.accepted = Optional.of(sent);
         lease.grant = Optional.of(grant);
         lease.known = true;
-        lease.askedAtNanos = sentAtNanos;
+        lease.lastCallAtNanos = sentAtNanos;
         lease.renewedAtNanos = sentAtNanos;
         lease.failures = 0;
         lease.raises = 0;
         lease.state = RegistrationState.REGISTERED;
-        lease.show();
+        lease.publish();
         lease.complete(sent.generation(), grant);
         lease.handle.firstGrant().complete(grant);
         if (before == RegistrationState.REGISTERING) {
@@ -286,10 +286,10 @@ final class LeaseKeeper {
                     "registered {} with {} tags",
                     sent.instance().id().value(),
                     sent.tags().size());
-            callbacks.tell(() -> lease.listener.onRegistered(lease.handle, grant));
+            callbacks.notifyListener(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST) {
             log.info("registered {} again", sent.instance().id().value());
-            callbacks.tell(() -> lease.listener.onReregistered(lease.handle));
+            callbacks.notifyListener(() -> lease.listener.onReregistered(lease.handle));
         }
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
@@ -342,7 +342,7 @@ final class LeaseKeeper {
         } else {
             // Roll back with a call: if the tags were sent in parts, the first parts may have been applied.
             lease.wanted = lease.accepted.get().withGeneration(generations.next());
-            lease.show();
+            lease.publish();
             send(lease);
         }
     }
@@ -383,7 +383,7 @@ final class LeaseKeeper {
                 lease.wanted.instance().id().value(),
                 error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
-        callbacks.tell(() -> lease.listener.onRefused(lease.handle, error));
+        callbacks.notifyListener(() -> lease.listener.onRefused(lease.handle, error));
     }
 
     private void superseded(LeaseState lease, StaleGeneration stale) {
@@ -391,14 +391,14 @@ final class LeaseKeeper {
                 "{} was superseded by another process",
                 lease.wanted.instance().id().value());
         finish(lease, RegistrationState.SUPERSEDED, stale);
-        callbacks.tell(() -> lease.listener.onSuperseded(lease.handle));
+        callbacks.notifyListener(() -> lease.listener.onSuperseded(lease.handle));
     }
 
     private void finish(LeaseState lease, RegistrationState state, RegistryException reason) {
         lease.cancelRetry();
         lease.known = false;
         lease.state = state;
-        lease.show();
+        lease.publish();
         lease.fail(Long.MAX_VALUE, reason);
         lease.handle.firstGrant().completeExceptionally(reason);
         leases.remove(lease.wanted.instance().id(), lease);
@@ -419,21 +419,21 @@ final class LeaseKeeper {
 
     /** Records that a call sent at the given time renewed a lease. */
     void renewed(LeaseRef ref, long sentAtNanos) {
-        LeaseState lease = meant(ref);
+        LeaseState lease = leaseFor(ref);
         if (lease == null || !lease.known) {
             return;
         }
         lease.renewedAtNanos = sentAtNanos;
         if (lease.state == RegistrationState.LOST) {
             lease.state = RegistrationState.REGISTERED;
-            lease.show();
-            callbacks.tell(() -> lease.listener.onReregistered(lease.handle));
+            lease.publish();
+            callbacks.notifyListener(() -> lease.listener.onReregistered(lease.handle));
         }
     }
 
     /** Registers a lease that the registry does not know again, after a random delay. */
     void unknown(LeaseRef ref) {
-        LeaseState lease = meant(ref);
+        LeaseState lease = leaseFor(ref);
         if (lease == null || !lease.known) {
             return;
         }
@@ -450,14 +450,14 @@ final class LeaseKeeper {
      */
     private double spreadNanos(LeaseState lease) {
         long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
-        long leftNanos = Math.max(0, intervalNanos - lease.unaskedNanos) + SPREAD_MIN.toNanos();
+        long leftNanos = Math.max(0, intervalNanos - lease.callGapNanos) + SPREAD_MIN.toNanos();
         return Math.min(intervalNanos * config.lease().reregisterSpread(), (double)
                 Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos()));
     }
 
     /** Ends a registration for which the registry has a newer generation, unless this client sent that generation. */
     void superseded(LeaseRef ref) {
-        LeaseState lease = meant(ref);
+        LeaseState lease = leaseFor(ref);
         if (lease != null && ref.generation() == lease.generationSent) {
             superseded(
                     lease,
@@ -469,15 +469,15 @@ final class LeaseKeeper {
     void lost(LeaseState lease) {
         if (lease.state == RegistrationState.REGISTERED) {
             lease.state = RegistrationState.LOST;
-            lease.show();
+            lease.publish();
             log.warn(
                     "lost the lease of {}; registering again", lease.handle.id().value());
-            callbacks.tell(() -> lease.listener.onLost(lease.handle));
+            callbacks.notifyListener(() -> lease.listener.onLost(lease.handle));
         }
     }
 
     /** Returns the lease that a response refers to, or null if it has ended or has a newer generation by now. */
-    private @Nullable LeaseState meant(LeaseRef ref) {
+    private @Nullable LeaseState leaseFor(LeaseRef ref) {
         LeaseState lease = leases.get(ref.instanceId());
         return lease != null
                         && lease.accepted.isPresent()
@@ -500,8 +500,8 @@ final class LeaseKeeper {
         return config.lease().closeTimeout();
     }
 
-    <T> T await(CompletableFuture<T> answer) {
-        return Failures.await(answer, writeTimeout());
+    <T> T await(CompletableFuture<T> result) {
+        return Failures.await(result, writeTimeout());
     }
 
     /** Runs a task on the timer thread. Returns false if the client is closed and the task will not run. */

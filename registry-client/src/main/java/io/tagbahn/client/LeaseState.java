@@ -37,12 +37,12 @@ final class LeaseState {
     long renewedAtNanos;
 
     /** When the last call was sent, whatever its outcome. */
-    long askedAtNanos;
+    long lastCallAtNanos;
 
     /**
      * Time between the last two calls. The registry may have lost the lease this long ago without the client noticing.
      */
-    long unaskedNanos;
+    long callGapNanos;
     /** At most one register call is in flight, so that the next one can carry the newest data. */
     boolean inFlight;
     /** Consecutive failures. */
@@ -60,9 +60,9 @@ final class LeaseState {
         this.wanted = wanted;
     }
 
-    void asked(long nowNanos) {
-        unaskedNanos = nowNanos - askedAtNanos;
-        askedAtNanos = nowNanos;
+    void recordCall(long nowNanos) {
+        callGapNanos = nowNanos - lastCallAtNanos;
+        lastCallAtNanos = nowNanos;
     }
 
     void cancelRetry() {
@@ -97,7 +97,7 @@ final class LeaseState {
     }
 
     /** Publishes the current state to the handle. */
-    void show() {
-        handle.show(new Registration.View(wanted.instance(), wanted.tags(), state, grant));
+    void publish() {
+        handle.publish(new Registration.View(wanted.instance(), wanted.tags(), state, grant));
     }
 }

@@ -58,38 +58,38 @@ final class LiveQuery {
     }
 
     /** A batch of the matching tags, and the watch on their instances. */
-    private final class Part implements Watch.Told {
+    private final class Part implements Watch.Observer {
         private final Watch watch;
         private final CoalescingTask combining = new CoalescingTask(thread, runtime.timer(), this::take);
         private volatile @Nullable TagPeers arrived;
         private volatile @Nullable RegistryException refused;
         /** When the registry last responded, and whether it has been unavailable since. */
-        private volatile long heardNanos = runtime.nanos().getAsLong();
+        private volatile long respondedNanos = runtime.nanos().getAsLong();
 
-        private volatile boolean unheard;
+        private volatile boolean unavailable;
         private @Nullable TagPeers peers;
 
         Part(List<String> of) {
-            this.watch = new Watch(runtime.loops(), new WatchedTarget.Tags(of), this);
+            this.watch = new Watch(runtime.polling(), new WatchedTarget.Tags(of), this);
         }
 
         @Override
-        public void answer(WatchUpdate watched) {
-            heardNanos = runtime.nanos().getAsLong();
-            unheard = false;
+        public void onUpdate(WatchUpdate watched) {
+            respondedNanos = runtime.nanos().getAsLong();
+            unavailable = false;
             watched.tags().ifPresent(now -> {
                 arrived = now;
-                combining.ask();
+                combining.request();
             });
         }
 
         @Override
-        public void error(RegistryException error) {
+        public void onError(RegistryException error) {
             if (error instanceof InvalidArgument) {
                 refused = error;
-                combining.ask();
+                combining.request();
             } else {
-                unheard = true;
+                unavailable = true;
             }
         }
 
@@ -100,15 +100,15 @@ final class LiveQuery {
 
         /** Runs on the update thread. */
         private void take() {
-            RegistryException tooMuch = refused;
+            RegistryException rejection = refused;
             if (closed || !parts.contains(this)) {
                 return;
             }
-            if (tooMuch == null) {
+            if (rejection == null) {
                 peers = arrived;
                 combine();
             } else {
-                refuse(tooMuch); // too large for one response: this query is executed on every call instead
+                refuse(rejection); // too large for one response: this query is executed on every call instead
             }
         }
     }
@@ -131,20 +131,20 @@ final class LiveQuery {
 
     /** Marks the result stale, with its age, if the registry is unavailable to confirm it. */
     private SemanticAnswer aged(SemanticAnswer known, long now) {
-        long unheardNanos = parts.stream()
-                .filter(part -> part.unheard)
-                .mapToLong(part -> now - part.heardNanos)
+        long staleNanos = parts.stream()
+                .filter(part -> part.unavailable)
+                .mapToLong(part -> now - part.respondedNanos)
                 .max()
                 .orElse(-1);
-        return unheardNanos < 0 ? known : known.aged(true, new Freshness(Duration.ofNanos(unheardNanos), true));
+        return staleNanos < 0 ? known : known.aged(true, new Freshness(Duration.ofNanos(staleNanos), true));
     }
 
     /** Returns the current result, or a future for the first one. */
     CompletableFuture<SemanticAnswer> first() {
-        RegistryException tooMuch = refusal;
+        RegistryException rejection = refusal;
         SemanticAnswer known = answer;
-        return tooMuch != null
-                ? CompletableFuture.failedFuture(tooMuch)
+        return rejection != null
+                ? CompletableFuture.failedFuture(rejection)
                 : known == null
                         ? first
                         : CompletableFuture.completedFuture(
@@ -153,7 +153,7 @@ final class LiveQuery {
 
     /** Schedules a refresh. */
     void refreshSoon() {
-        refreshing.ask();
+        refreshing.request();
     }
 
     /** Repeats the inference, on the update thread. A failure affects only this query. */

@@ -27,43 +27,43 @@ import java.util.stream.Collectors;
  */
 sealed interface LookupQuery<A> {
 
-    CompletionStage<A> ask(RegistryNode node, CallContext context);
+    CompletionStage<A> send(RegistryNode node, CallContext context);
 
-    boolean isDegraded(A answer);
+    boolean isDegraded(A result);
 
     /** Returns the instances of a result, by service name or tag. */
-    Map<String, List<Instance>> instances(A answer);
+    Map<String, List<Instance>> instances(A result);
 
     /** Returns the union of two results. For an instance in both, the fresh version wins. */
-    A united(A fresh, A kept);
+    A merge(A fresh, A cached);
 
-    A aged(A answer, boolean degraded, Freshness freshness);
+    A aged(A result, boolean degraded, Freshness freshness);
 
     /** A lookup by service name. */
     record Named(ServiceName name) implements LookupQuery<ServicePeers> {
         @Override
-        public CompletionStage<ServicePeers> ask(RegistryNode node, CallContext context) {
+        public CompletionStage<ServicePeers> send(RegistryNode node, CallContext context) {
             return node.discover(name, context);
         }
 
         @Override
-        public boolean isDegraded(ServicePeers answer) {
-            return answer.degraded();
+        public boolean isDegraded(ServicePeers result) {
+            return result.degraded();
         }
 
         @Override
-        public Map<String, List<Instance>> instances(ServicePeers answer) {
-            return Map.of(name.value(), answer.instances());
+        public Map<String, List<Instance>> instances(ServicePeers result) {
+            return Map.of(name.value(), result.instances());
         }
 
         @Override
-        public ServicePeers united(ServicePeers fresh, ServicePeers kept) {
-            return new ServicePeers(LookupQuery.united(fresh.instances(), kept.instances()), true);
+        public ServicePeers merge(ServicePeers fresh, ServicePeers cached) {
+            return new ServicePeers(LookupQuery.merge(fresh.instances(), cached.instances()), true);
         }
 
         @Override
-        public ServicePeers aged(ServicePeers answer, boolean degraded, Freshness freshness) {
-            return new ServicePeers(answer.instances(), degraded, freshness);
+        public ServicePeers aged(ServicePeers result, boolean degraded, Freshness freshness) {
+            return new ServicePeers(result.instances(), degraded, freshness);
         }
     }
 
@@ -75,58 +75,58 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public CompletionStage<TagPeers> ask(RegistryNode node, CallContext context) {
+        public CompletionStage<TagPeers> send(RegistryNode node, CallContext context) {
             return node.tagDiscover(tags, context);
         }
 
         @Override
-        public boolean isDegraded(TagPeers answer) {
-            return answer.degraded();
+        public boolean isDegraded(TagPeers result) {
+            return result.degraded();
         }
 
         @Override
-        public Map<String, List<Instance>> instances(TagPeers answer) {
-            return answer.instances();
+        public Map<String, List<Instance>> instances(TagPeers result) {
+            return result.instances();
         }
 
         @Override
-        public TagPeers united(TagPeers fresh, TagPeers kept) {
-            Map<String, List<Instance>> all = new LinkedHashMap<>(kept.instances());
+        public TagPeers merge(TagPeers fresh, TagPeers cached) {
+            Map<String, List<Instance>> all = new LinkedHashMap<>(cached.instances());
             fresh.instances()
                     .forEach((tag, instances) -> all.put(
-                            tag, LookupQuery.united(instances, kept.instances().getOrDefault(tag, List.of()))));
+                            tag, LookupQuery.merge(instances, cached.instances().getOrDefault(tag, List.of()))));
             return new TagPeers(all, true);
         }
 
         @Override
-        public TagPeers aged(TagPeers answer, boolean degraded, Freshness freshness) {
-            return new TagPeers(answer.instances(), degraded, freshness);
+        public TagPeers aged(TagPeers result, boolean degraded, Freshness freshness) {
+            return new TagPeers(result.instances(), degraded, freshness);
         }
     }
 
     /** A semantic lookup. */
-    record Meant(MatchQuery query, Optional<Locality> near) implements LookupQuery<SemanticAnswer> {
+    record Semantic(MatchQuery query, Optional<Locality> near) implements LookupQuery<SemanticAnswer> {
         @Override
-        public CompletionStage<SemanticAnswer> ask(RegistryNode node, CallContext context) {
-            return node.meaning().semanticDiscover(query, near, context);
+        public CompletionStage<SemanticAnswer> send(RegistryNode node, CallContext context) {
+            return node.semantics().semanticDiscover(query, near, context);
         }
 
         @Override
-        public boolean isDegraded(SemanticAnswer answer) {
-            return answer.degraded();
+        public boolean isDegraded(SemanticAnswer result) {
+            return result.degraded();
         }
 
         @Override
-        public Map<String, List<Instance>> instances(SemanticAnswer answer) {
-            return answer.matches().stream()
+        public Map<String, List<Instance>> instances(SemanticAnswer result) {
+            return result.matches().stream()
                     .collect(Collectors.toMap(SemanticMatch::tag, SemanticMatch::instances, (one, other) -> one));
         }
 
         @Override
-        public SemanticAnswer united(SemanticAnswer fresh, SemanticAnswer kept) {
+        public SemanticAnswer merge(SemanticAnswer fresh, SemanticAnswer cached) {
             Map<String, SemanticMatch> all = new LinkedHashMap<>();
             fresh.matches().forEach(match -> all.put(match.tag(), match));
-            kept.matches()
+            cached.matches()
                     .forEach(match -> all.merge(
                             match.tag(),
                             match,
@@ -135,7 +135,7 @@ sealed interface LookupQuery<A> {
                                     one.degree(),
                                     one.distance(),
                                     one.explanation(),
-                                    LookupQuery.united(one.instances(), other.instances()))));
+                                    LookupQuery.merge(one.instances(), other.instances()))));
             List<SemanticMatch> bestFirst = all.values().stream()
                     .sorted(Comparator.comparing(SemanticMatch::degree)
                             .thenComparingInt(SemanticMatch::distance)
@@ -146,22 +146,22 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public SemanticAnswer aged(SemanticAnswer answer, boolean degraded, Freshness freshness) {
-            return answer.aged(degraded, freshness);
+        public SemanticAnswer aged(SemanticAnswer result, boolean degraded, Freshness freshness) {
+            return result.aged(degraded, freshness);
         }
     }
 
-    private static List<Instance> united(List<Instance> fresh, List<Instance> kept) {
+    private static List<Instance> merge(List<Instance> fresh, List<Instance> cached) {
         List<Instance> all = new ArrayList<>(fresh);
         Set<InstanceId> known = fresh.stream().map(Instance::id).collect(Collectors.toCollection(HashSet::new));
-        kept.stream().filter(instance -> known.add(instance.id())).forEach(all::add);
+        cached.stream().filter(instance -> known.add(instance.id())).forEach(all::add);
         return all;
     }
 
     /** Returns whether the fresh result contains every cached instance under the same name or tag. */
-    default boolean covers(A fresh, A kept) {
+    default boolean covers(A fresh, A cached) {
         Map<String, List<Instance>> there = instances(fresh);
-        return instances(kept).entrySet().stream().allMatch(entry -> {
+        return instances(cached).entrySet().stream().allMatch(entry -> {
             Set<InstanceId> ids = there.getOrDefault(entry.getKey(), List.of()).stream()
                     .map(Instance::id)
                     .collect(Collectors.toSet());
@@ -169,13 +169,13 @@ sealed interface LookupQuery<A> {
         });
     }
 
-    default boolean isEmpty(A answer) {
-        return instances(answer).values().stream().allMatch(List::isEmpty);
+    default boolean isEmpty(A result) {
+        return instances(result).values().stream().allMatch(List::isEmpty);
     }
 
     /** Estimates the memory used by the query and its result. */
-    default long bytes(A answer) {
-        return instances(answer).entrySet().stream()
+    default long bytes(A result) {
+        return instances(result).entrySet().stream()
                         .mapToLong(entry -> PER_TAG_BYTES
                                 + 2L * entry.getKey().length()
                                 + PER_INSTANCE_BYTES * entry.getValue().size())

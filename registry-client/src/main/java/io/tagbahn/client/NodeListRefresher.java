@@ -37,9 +37,9 @@ final class NodeListRefresher {
     private static final Duration CALL = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(NodeListRefresher.class);
 
-    private final PollingContext loops;
+    private final PollingContext polling;
     private final NodePicker picker;
-    private final List<HostPort> given;
+    private final List<HostPort> configured;
     private final NodesConfig config;
     private final Supplier<CallContext> context;
     private final Function<HostPort, RegistryNode> connect;
@@ -47,8 +47,8 @@ final class NodeListRefresher {
     private final long order;
 
     // Accessed by one refresh at a time.
-    private final Map<HostPort, String> idsOfGiven = new ConcurrentHashMap<>();
-    private Map<String, Member> taken = Map.of();
+    private final Map<HostPort, String> configuredIds = new ConcurrentHashMap<>();
+    private Map<String, Member> discovered = Map.of();
     private int failures;
 
     /**
@@ -56,51 +56,51 @@ final class NodeListRefresher {
      * @param used whether the client has made a call; until then nothing is sent
      */
     NodeListRefresher(
-            PollingContext loops,
+            PollingContext polling,
             NodePicker picker,
             RegistryClientConfig config,
             Function<HostPort, RegistryNode> connect,
             BooleanSupplier used) {
-        this.loops = loops;
+        this.polling = polling;
         this.picker = picker;
-        this.given = config.registries();
+        this.configured = config.registries();
         this.config = config.nodes();
         this.context = config::context;
         this.connect = connect;
         this.used = used;
-        this.order = loops.random().nextLong();
+        this.order = polling.random().nextLong();
     }
 
     void start() {
         Duration first = config.refreshEvery().compareTo(FIRST_AFTER) < 0 ? config.refreshEvery() : FIRST_AFTER;
-        again(first);
+        scheduleRefresh(first);
     }
 
-    private void again(Duration interval) {
+    private void scheduleRefresh(Duration interval) {
         long nanos = interval.toNanos();
-        loops.after(Duration.ofNanos(nanos / 2 + loops.random().nextLong(nanos / 2 + 1)), this::refresh);
+        polling.after(Duration.ofNanos(nanos / 2 + polling.random().nextLong(nanos / 2 + 1)), this::refresh);
     }
 
     private void refresh() {
-        if (loops.isClosed().getAsBoolean()) {
+        if (polling.isClosed().getAsBoolean()) {
             return;
         }
         if (!used.getAsBoolean()) {
-            again(FIRST_AFTER);
+            scheduleRefresh(FIRST_AFTER);
             return;
         }
-        CompletionStage<Void> learnt = loops.guard()
+        CompletionStage<Void> learnt = polling.calls()
                 .call(CALL, Criticality.SHEDDABLE, RegistryNode::members)
                 .thenCompose(this::learn);
         learnt.whenComplete((done, error) -> {
             if (error == null) {
                 failures = 0;
-                again(config.refreshEvery());
+                scheduleRefresh(config.refreshEvery());
             } else {
                 log.debug(
                         "cannot refresh the list of registry nodes: {}",
                         Failures.of(error).getMessage());
-                loops.after(loops.pauseAfter(failures++), this::refresh);
+                polling.after(polling.pauseAfter(failures++), this::refresh);
             }
         });
     }
@@ -108,29 +108,29 @@ final class NodeListRefresher {
     private CompletableFuture<Void> learn(List<Member> members) {
         Map<String, Member> there = members.stream()
                 .filter(member -> member.state() == MemberState.ALIVE
-                        || (member.state() == MemberState.SUSPECT && taken.containsKey(member.id())))
+                        || (member.state() == MemberState.SUSPECT && discovered.containsKey(member.id())))
                 .collect(Collectors.toMap(Member::id, Function.identity(), (one, other) -> one, LinkedHashMap::new));
         if (there.isEmpty()) {
             return CompletableFuture.completedFuture(null); // cannot be right: a node has just responded
         }
-        return identifyGiven(there).thenCompose(done -> prove(there)).thenAccept(proven -> {
-            taken = proven;
-            show(there, proven);
+        return identifyConfigured(there).thenCompose(done -> verify(there)).thenAccept(verified -> {
+            discovered = verified;
+            publish(there, verified);
         });
     }
 
     /** Fetches the node ids at the configured addresses, so that no node is listed twice. */
-    private CompletableFuture<Void> identifyGiven(Map<String, Member> there) {
-        List<CompletableFuture<?>> asked = new ArrayList<>();
+    private CompletableFuture<Void> identifyConfigured(Map<String, Member> there) {
+        List<CompletableFuture<?>> checks = new ArrayList<>();
         for (KnownNode known : picker.nodes()) {
             HostPort address = known.node().address();
-            String id = idsOfGiven.getOrDefault(address, "");
-            if (given.contains(address) && !there.containsKey(id)) {
-                asked.add(
-                        idAt(known.node()).thenAccept(found -> found.ifPresent(each -> idsOfGiven.put(address, each))));
+            String id = configuredIds.getOrDefault(address, "");
+            if (configured.contains(address) && !there.containsKey(id)) {
+                checks.add(idAt(known.node())
+                        .thenAccept(found -> found.ifPresent(each -> configuredIds.put(address, each))));
             }
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new));
     }
 
     private CompletableFuture<Optional<String>> idAt(RegistryNode node) {
@@ -143,40 +143,40 @@ final class NodeListRefresher {
     }
 
     /** Selects the members to use besides the configured addresses, and verifies those that are new. */
-    private CompletableFuture<Map<String, Member>> prove(Map<String, Member> there) {
+    private CompletableFuture<Map<String, Member>> verify(Map<String, Member> there) {
         List<Member> wanted = there.values().stream()
-                .filter(member -> !idsOfGiven.containsValue(member.id()) && !given.contains(member.address()))
+                .filter(member -> !configuredIds.containsValue(member.id()) && !configured.contains(member.address()))
                 .sorted(Comparator.<Member>comparingInt(member -> distance(member.locality()))
-                        .thenComparingInt(member -> taken.containsKey(member.id()) ? 0 : 1)
+                        .thenComparingInt(member -> discovered.containsKey(member.id()) ? 0 : 1)
                         .thenComparingLong(member -> member.id().hashCode() * 0x9E3779B97F4A7C15L ^ order))
-                .limit(Math.max(0, config.nodesMax() - given.size()))
+                .limit(Math.max(0, config.nodesMax() - configured.size()))
                 .toList();
-        Map<String, Member> proven = new ConcurrentHashMap<>();
-        List<CompletableFuture<?>> asked = new ArrayList<>();
+        Map<String, Member> verified = new ConcurrentHashMap<>();
+        List<CompletableFuture<?>> checks = new ArrayList<>();
         for (Member member : wanted) {
-            Member before = taken.get(member.id());
+            Member before = discovered.get(member.id());
             if (before != null && before.address().equals(member.address())) {
-                proven.put(member.id(), member);
+                verified.put(member.id(), member);
                 continue;
             }
             RegistryNode node = connect.apply(member.address());
-            asked.add(idAt(node).thenAccept(id -> {
+            checks.add(idAt(node).thenAccept(id -> {
                 node.close();
                 if (id.equals(Optional.of(member.id()))) {
-                    proven.put(member.id(), member);
+                    verified.put(member.id(), member);
                 }
             }));
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(done -> proven);
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> verified);
     }
 
-    private void show(Map<String, Member> there, Map<String, Member> proven) {
+    private void publish(Map<String, Member> there, Map<String, Member> verified) {
         Map<HostPort, Integer> addresses = new LinkedHashMap<>();
-        for (HostPort address : given) {
-            Member member = there.get(idsOfGiven.getOrDefault(address, ""));
+        for (HostPort address : configured) {
+            Member member = there.get(configuredIds.getOrDefault(address, ""));
             addresses.put(address, distance(member == null ? Locality.UNKNOWN : member.locality()));
         }
-        proven.values().forEach(member -> addresses.put(member.address(), distance(member.locality())));
+        verified.values().forEach(member -> addresses.put(member.address(), distance(member.locality())));
         int before = picker.size();
         picker.set(addresses);
         if (picker.size() != before) {

@@ -65,15 +65,15 @@ final class NodePicker {
         }
 
         /** The node responded, with a value or an error. Records the latency. */
-        void answered() {
+        void responded() {
             if (ended.compareAndSet(false, true)) {
-                known.answered(begunNanos, nanos.getAsLong());
+                known.recordResponse(begunNanos, nanos.getAsLong());
                 known.ended();
             }
         }
 
         /** The node responded, but the latency is not representative, as with a long poll. */
-        void answeredAfterWaiting() {
+        void respondedUntimed() {
             if (ended.compareAndSet(false, true)) {
                 known.alive(begunNanos, nanos.getAsLong());
                 known.ended();
@@ -91,7 +91,7 @@ final class NodePicker {
         }
 
         /** The node is unreachable or not ready. */
-        void gone() {
+        void unavailable() {
             if (ended.compareAndSet(false, true)) {
                 eject(this);
                 known.ended();
@@ -99,7 +99,7 @@ final class NodePicker {
         }
 
         /** The attempt timed out. */
-        void silent() {
+        void timedOut() {
             if (ended.compareAndSet(false, true)) {
                 if (nanos.getAsLong() - begunNanos >= SILENCE_MIN.toNanos() && mayEject(known)) {
                     eject(this);
@@ -192,21 +192,21 @@ final class NodePicker {
     Pick pick(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
         long now = nanos.getAsLong();
         KnownNode best = preferred
-                .filter(known -> nodes.contains(known) && isFine(known, tried, now))
+                .filter(known -> nodes.contains(known) && isHealthy(known, tried, now))
                 .or(() -> toProbe(tried, now))
                 .or(() -> cheapest(tried, now))
-                .orElseGet(() -> leastBad(tried, now));
+                .orElseGet(() -> fallback(tried, now));
         best.picked(turn.getAndIncrement());
         return new Pick(best, now);
     }
 
     /** Returns whether a healthy node has not been tried yet. */
-    boolean hasFine(Collection<KnownNode> tried) {
+    boolean hasHealthy(Collection<KnownNode> tried) {
         long now = nanos.getAsLong();
-        return nodes.stream().anyMatch(known -> isFine(known, tried, now));
+        return nodes.stream().anyMatch(known -> isHealthy(known, tried, now));
     }
 
-    private static boolean isFine(KnownNode known, Collection<KnownNode> tried, long now) {
+    private static boolean isHealthy(KnownNode known, Collection<KnownNode> tried, long now) {
         return !tried.contains(known) && known.health(now) == Health.FINE;
     }
 
@@ -262,14 +262,14 @@ final class NodePicker {
         int size = to - from;
         for (int draw = 0; draw < DRAWS_MAX; draw++) {
             int index = from + random.nextInt(size);
-            if (index != butNot && isFine(all.get(index), tried, now)) {
+            if (index != butNot && isHealthy(all.get(index), tried, now)) {
                 return index;
             }
         }
         int begin = random.nextInt(size); // few nodes are healthy: scan from a random start
         for (int i = 0; i < size; i++) {
             int index = from + (begin + i) % size;
-            if (index != butNot && isFine(all.get(index), tried, now)) {
+            if (index != butNot && isHealthy(all.get(index), tried, now)) {
                 return index;
             }
         }
@@ -279,7 +279,7 @@ final class NodePicker {
     /**
      * Picks a fallback if no healthy node is left: untried first, then busy before ejected, then least recently picked.
      */
-    private KnownNode leastBad(Collection<KnownNode> tried, long now) {
+    private KnownNode fallback(Collection<KnownNode> tried, long now) {
         return nodes.stream()
                 .min(Comparator.<KnownNode>comparingInt(known -> tried.contains(known) ? 1 : 0)
                         .thenComparingInt(known -> rank(known.health(now)))

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class NodeTls {
 
     private static final Logger log = LoggerFactory.getLogger(NodeTls.class);
-    private static final long LOOK_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long RELOAD_CHECK_NANOS = Duration.ofSeconds(2).toNanos();
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "specify the PEM file of the CA that signed the nodes' certificate";
 
@@ -51,7 +51,7 @@ final class NodeTls {
             String message = String.valueOf(e.getMessage());
             throw new UncheckedIOException(message, new IOException(message, e));
         }
-        this.nextNanos = nanos.getAsLong() + LOOK_NANOS;
+        this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
     }
 
     private SSLContext read() throws BadPem {
@@ -101,7 +101,7 @@ final class NodeTls {
     private synchronized SSLContext context() {
         long nowNanos = nanos.getAsLong();
         if (nowNanos - nextNanos >= 0) {
-            nextNanos = nowNanos + LOOK_NANOS;
+            nextNanos = nowNanos + RELOAD_CHECK_NANOS;
             String now = stamps();
             if (!now.equals(stamps)) {
                 stamps = now;

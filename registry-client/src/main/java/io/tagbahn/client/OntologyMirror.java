@@ -86,7 +86,7 @@ final class OntologyMirror {
             retryNanos = OptionalLong.empty();
             version = Optional.empty();
         }
-        CompletionStage<Boolean> looked = runtime.guard()
+        CompletionStage<Boolean> looked = runtime.calls()
                 .read((node, context) -> node.status(context))
                 .thenCompose(status -> version.equals(Optional.of(status.ontologyVersion()))
                         ? CompletableFuture.completedFuture(true)
@@ -100,7 +100,7 @@ final class OntologyMirror {
     }
 
     private void again(Duration pause) {
-        closed |= !runtime.loops().after(pause, this::look);
+        closed |= !runtime.polling().after(pause, this::look);
     }
 
     /** @param told the version of the set that the registry infers with */

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * @param isClosed whether the client is closed
  */
 record PollingContext(
-        RegistryCalls guard, Scheduler timer, LongSupplier nanos, RandomGenerator random, BooleanSupplier isClosed) {
+        RegistryCalls calls, Scheduler timer, LongSupplier nanos, RandomGenerator random, BooleanSupplier isClosed) {
 
     /** Minimum interval between polls. Changes within it arrive together in the next response. */
     static final Duration PAUSE = Duration.ofMillis(50);
@@ -23,8 +23,8 @@ record PollingContext(
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
     /** Returns the delay before the next poll, given the time of the last response. */
-    Duration pauseSince(long answeredNanos) {
-        long left = PAUSE.toNanos() - (nanos.getAsLong() - answeredNanos);
+    Duration pauseSince(long respondedNanos) {
+        long left = PAUSE.toNanos() - (nanos.getAsLong() - respondedNanos);
         return left <= 0 ? Duration.ZERO : Duration.ofNanos(Math.min(left, PAUSE.toNanos()));
     }
 

@@ -27,12 +27,12 @@ final class RegisteringCalls {
 
     private static final Pattern TAG_FIELD = Pattern.compile("serviceTags\\[(\\d{1,9})](.*)");
 
-    private final RegistryCalls guard;
+    private final RegistryCalls calls;
     private final RegistryClientConfig config;
     private final LongSupplier nanos;
 
-    RegisteringCalls(RegistryCalls guard, RegistryClientConfig config, LongSupplier nanos) {
-        this.guard = guard;
+    RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, LongSupplier nanos) {
+        this.calls = calls;
         this.config = config;
         this.nanos = nanos;
     }
@@ -63,9 +63,9 @@ final class RegisteringCalls {
                 index == 0 ? RegisterMode.REPLACE : RegisterMode.ADD,
                 OptionalLong.of(data.generation()));
         Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
-        CompletableFuture<LeaseGrant> part = guard.call(
+        CompletableFuture<LeaseGrant> part = calls.call(
                         left, Criticality.CRITICAL, (node, context) -> node.advertise(request, context))
-                .exceptionallyCompose(error -> CompletableFuture.failedFuture(whole(error, tagsBefore)));
+                .exceptionallyCompose(error -> CompletableFuture.failedFuture(withListIndex(error, tagsBefore)));
         if (index == parts.size() - 1) {
             return part;
         }
@@ -75,14 +75,14 @@ final class RegisteringCalls {
     }
 
     CompletionStage<Void> deregister(LeaseRef lease, Duration timeout) {
-        return guard.call(timeout, Criticality.CRITICAL, (node, context) -> node.deregister(lease, context))
+        return calls.call(timeout, Criticality.CRITICAL, (node, context) -> node.deregister(lease, context))
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration
                         ? CompletableFuture.completedFuture(null) // another process has already superseded it
                         : CompletableFuture.failedFuture(error));
     }
 
     /** Rewrites the index of an invalid tag from its position in the part to its position in the whole list. */
-    private static Throwable whole(Throwable error, int tagsBefore) {
+    private static Throwable withListIndex(Throwable error, int tagsBefore) {
         if (Futures.cause(error) instanceof InvalidArgument invalid) {
             Matcher field = TAG_FIELD.matcher(invalid.field());
             if (field.matches()) {

@@ -34,7 +34,7 @@ public final class Registration implements AutoCloseable {
 
     private final LeaseKeeper keeper;
     private final LeaseState lease;
-    private final CompletableFuture<LeaseGrant> firstAnswer = new CompletableFuture<>();
+    private final CompletableFuture<LeaseGrant> firstResponse = new CompletableFuture<>();
     private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
     private volatile View view;
 
@@ -160,15 +160,15 @@ public final class Registration implements AutoCloseable {
     /**
      * Returns the outcome of the first attempt. Unlike the first grant, it fails if the registry is not reachable yet.
      */
-    CompletableFuture<LeaseGrant> firstAnswer() {
-        return firstAnswer;
+    CompletableFuture<LeaseGrant> firstResponse() {
+        return firstResponse;
     }
 
     CompletableFuture<LeaseGrant> firstGrant() {
         return firstGrant;
     }
 
-    void show(View newView) {
+    void publish(View newView) {
         view = newView;
     }
 

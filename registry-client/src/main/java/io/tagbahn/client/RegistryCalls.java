@@ -54,18 +54,18 @@ final class RegistryCalls {
     }
 
     /** Pins a series of calls to one node until that node fails. */
-    static final class Stay {
+    static final class NodeAffinity {
         private volatile Optional<KnownNode> node = Optional.empty();
     }
 
     /** Distinguishes ordinary calls from long polls. */
-    private enum Answered {
+    private enum CallMode {
         AT_ONCE,
         ON_CHANGE
     }
 
     /** The part of the retry budget that a call may use. */
-    private enum Repeating {
+    private enum RetryScope {
         WITHIN_BUDGET,
         /** Only the proportional part: no caller is waiting, and the call recurs anyway. */
         WITHIN_SHARE
@@ -85,10 +85,10 @@ final class RegistryCalls {
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
-    private final ClientCounters tally;
+    private final ClientCounters counters;
     private final Backoff backoff;
     private final RetryBudget budget;
-    private final RetryAfterWindows holds;
+    private final RetryAfterWindows retryAfterWindows;
     /**
      * One throttle per criticality. Lease calls have none: they are few, and losing a lease costs more than sending
      * them.
@@ -107,17 +107,17 @@ final class RegistryCalls {
             Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
-            ClientCounters tally) {
+            ClientCounters counters) {
         this.nodes = nodes;
         this.config = config;
         this.context = context;
         this.timer = timer;
         this.nanos = nanos;
         this.random = random;
-        this.tally = tally;
+        this.counters = counters;
         this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
         this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), CallConfig.RETRY_WINDOW, nanos);
-        this.holds = new RetryAfterWindows(nanos);
+        this.retryAfterWindows = new RetryAfterWindows(nanos);
         throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(nanos, random));
         throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
     }
@@ -133,25 +133,30 @@ final class RegistryCalls {
     /** Makes a periodic background read that no caller waits for. */
     <T> CompletableFuture<T> refresh(NodeCall<T> call) {
         return call(
-                config.readTimeout(), Criticality.NORMAL, Answered.AT_ONCE, Repeating.WITHIN_SHARE, new Stay(), call);
+                config.readTimeout(),
+                Criticality.NORMAL,
+                CallMode.AT_ONCE,
+                RetryScope.WITHIN_SHARE,
+                new NodeAffinity(),
+                call);
     }
 
     /** Makes a call that succeeds, or fails with a {@link RegistryException}, by its deadline. */
     <T> CompletableFuture<T> call(Duration timeout, Criticality criticality, NodeCall<T> call) {
-        return call(timeout, criticality, Answered.AT_ONCE, Repeating.WITHIN_BUDGET, new Stay(), call);
+        return call(timeout, criticality, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, new NodeAffinity(), call);
     }
 
     /** Makes a long poll that is pinned to the node of the previous poll. */
-    <T> CompletableFuture<T> waitingCall(Duration timeout, Stay stay, NodeCall<T> call) {
-        return call(timeout, Criticality.NORMAL, Answered.ON_CHANGE, Repeating.WITHIN_BUDGET, stay, call);
+    <T> CompletableFuture<T> longPoll(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
+        return call(timeout, Criticality.NORMAL, CallMode.ON_CHANGE, RetryScope.WITHIN_BUDGET, affinity, call);
     }
 
     private <T> CompletableFuture<T> call(
             Duration timeout,
             Criticality criticality,
-            Answered answered,
-            Repeating repeating,
-            Stay stay,
+            CallMode mode,
+            RetryScope retryScope,
+            NodeAffinity affinity,
             NodeCall<T> call) {
         CallContext usual;
         try {
@@ -162,11 +167,11 @@ final class RegistryCalls {
         CallContext sent =
                 new CallContext(Optional.empty(), criticality, usual.caller(), usual.traceParent(), usual.token(), 0);
         Attempts<T> attempts =
-                new Attempts<>(call, answered, repeating, stay, sent, nanos.getAsLong() + timeout.toNanos());
-        tally.calls.increment();
+                new Attempts<>(call, mode, retryScope, affinity, sent, nanos.getAsLong() + timeout.toNanos());
+        counters.calls.increment();
         budget.called();
         attempts.next();
-        return attempts.answer;
+        return attempts.result;
     }
 
     /** Stops further attempts and fails the calls waiting for one. Does not close the connections. */
@@ -177,11 +182,11 @@ final class RegistryCalls {
 
     /** The sequential attempts of one call. */
     private final class Attempts<T> {
-        private final CompletableFuture<T> answer = new CompletableFuture<>();
+        private final CompletableFuture<T> result = new CompletableFuture<>();
         private final NodeCall<T> call;
-        private final Answered answered;
-        private final Repeating repeating;
-        private final Stay stay;
+        private final CallMode mode;
+        private final RetryScope retryScope;
+        private final NodeAffinity affinity;
         private final CallContext context;
         private final long deadlineNanos;
         private final List<KnownNode> tried = new ArrayList<>(2);
@@ -193,15 +198,15 @@ final class RegistryCalls {
 
         Attempts(
                 NodeCall<T> call,
-                Answered answered,
-                Repeating repeating,
-                Stay stay,
+                CallMode mode,
+                RetryScope retryScope,
+                NodeAffinity affinity,
                 CallContext context,
                 long deadlineNanos) {
             this.call = call;
-            this.answered = answered;
-            this.repeating = repeating;
-            this.stay = stay;
+            this.mode = mode;
+            this.retryScope = retryScope;
+            this.affinity = affinity;
             this.context = context;
             this.deadlineNanos = deadlineNanos;
         }
@@ -214,7 +219,7 @@ final class RegistryCalls {
                 fail(lastError.orElseGet(() -> new Unreachable("deadline exceeded before the request was sent")));
             } else if (!isHeldBack(leftNanos)) {
                 if (isThrottled()) {
-                    tally.throttled.increment();
+                    counters.throttled.increment();
                     fail(lastError.orElseGet(() -> new Overloaded(
                             "not sent: throttled by the client because the registry is rejecting most calls",
                             Signal.RETRY_AFTER,
@@ -227,17 +232,17 @@ final class RegistryCalls {
 
         /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
         private boolean isHeldBack(long leftNanos) {
-            Optional<Duration> asked = holds.left(context.criticality());
-            if (asked.isEmpty()) {
+            Optional<Duration> retryAfter = retryAfterWindows.left(context.criticality());
+            if (retryAfter.isEmpty()) {
                 return false;
             }
-            Duration delay = asked.get().plus(backoff.pause(waits++, random));
+            Duration delay = retryAfter.get().plus(backoff.pause(waits++, random));
             if (delay.toNanos() >= leftNanos || !takeHeld()) {
-                tally.heldBack.increment();
+                counters.heldBack.increment();
                 fail(lastError.orElseGet(() -> new Overloaded(
-                        "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, asked)));
+                        "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, retryAfter)));
             } else {
-                tally.held.increment();
+                counters.held.increment();
                 resumeAfter(delay, new Unreachable("the client is closed"));
             }
             return true;
@@ -258,26 +263,27 @@ final class RegistryCalls {
         }
 
         private void send(long leftNanos) {
-            NodePicker.Pick pick = nodes.pick(tried, stay.node);
+            NodePicker.Pick pick = nodes.pick(tried, affinity.node);
             tried.add(pick.known());
             int attempt = made++;
-            tally.attempts.increment();
+            counters.attempts.increment();
             if (attempt > 0) {
-                tally.retries.increment();
+                counters.retries.increment();
             }
             CompletionStage<T> stage;
             try {
                 stage = call.on(
-                        pick.node(), context.withDeadline(share(leftNanos)).withAttempt(attempt));
+                        pick.node(),
+                        context.withDeadline(attemptTimeout(leftNanos)).withAttempt(attempt));
             } catch (RuntimeException e) {
                 stage = CompletableFuture.failedFuture(e);
             }
             stage.whenComplete((value, error) -> {
                 if (error == null) {
                     accepted(pick);
-                    stay.node = Optional.of(pick.known());
-                    tally.succeeded.increment();
-                    answer.complete(value);
+                    affinity.node = Optional.of(pick.known());
+                    counters.succeeded.increment();
+                    result.complete(value);
                 } else {
                     failed(pick, Failures.of(error));
                 }
@@ -288,7 +294,7 @@ final class RegistryCalls {
          * Returns the timeout of one attempt: half of the remaining time if a retry could follow, so that a hung node
          * cannot use up the deadline.
          */
-        private Duration share(long remainingNanos) {
+        private Duration attemptTimeout(long remainingNanos) {
             boolean last = made >= config.attemptsMax() || nodes.size() == 1;
             long share = last ? remainingNanos : remainingNanos / 2;
             return Duration.ofNanos(Math.max(share, NANOS_PER_MILLI));
@@ -299,10 +305,10 @@ final class RegistryCalls {
             if (throttle != null) {
                 throttle.accepted();
             }
-            if (answered == Answered.AT_ONCE) {
-                pick.answered();
+            if (mode == CallMode.AT_ONCE) {
+                pick.responded();
             } else {
-                pick.answeredAfterWaiting();
+                pick.respondedUntimed();
             }
         }
 
@@ -312,68 +318,68 @@ final class RegistryCalls {
                 rejected(pick, overloaded);
             } else if (error instanceof OutcomeUnknown) {
                 outcomeUnknown = true;
-                pick.silent();
-                repeat(error, Optional.empty());
+                pick.timedOut();
+                retry(error, Optional.empty());
             } else if (error instanceof Unreachable) {
-                pick.gone();
-                repeat(error, Optional.empty());
+                pick.unavailable();
+                retry(error, Optional.empty());
             } else if (error instanceof NotReady notReady) {
-                pick.gone();
-                repeat(error, notReady.retryAfter());
+                pick.unavailable();
+                retry(error, notReady.retryAfter());
             } else if (error instanceof RegistryFault && tried.size() < nodes.size()) {
                 // An unreadable response leaves the outcome unknown, and another node may work.
                 outcomeUnknown = true;
                 pick.busy(BUSY_FOR);
-                repeat(error, Optional.empty());
+                retry(error, Optional.empty());
             } else {
                 accepted(pick);
-                tally.succeeded.increment();
-                answer.completeExceptionally(error);
+                counters.succeeded.increment();
+                result.completeExceptionally(error);
             }
         }
 
         private void rejected(NodePicker.Pick pick, Overloaded error) {
-            tally.rejected.increment();
+            counters.rejected.increment();
             AdaptiveThrottle throttle = throttles.get(context.criticality());
             if (throttle != null) {
                 throttle.rejected();
             }
             switch (error.signal()) {
                 case STOP -> {
-                    pick.answeredAfterWaiting();
+                    pick.respondedUntimed();
                     fail(error);
                 }
                 case RETRY_AFTER -> {
-                    pick.answeredAfterWaiting();
-                    Duration asked = error.retryAfter().orElse(BUSY_FOR);
+                    pick.respondedUntimed();
+                    Duration retryAfter = error.retryAfter().orElse(BUSY_FOR);
                     if (throttle == null || !throttle.knowsItsShare()) {
-                        holds.ask(context.criticality(), asked);
+                        retryAfterWindows.open(context.criticality(), retryAfter);
                     }
-                    goOn(error, asked.plus(backoff.pause(waits++, random)));
+                    scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, random)));
                 }
                 case TRY_ELSEWHERE -> {
                     pick.busy(error.retryAfter().orElse(BUSY_FOR));
-                    repeat(error, Optional.empty());
+                    retry(error, Optional.empty());
                 }
             }
         }
 
         /** Retries immediately on another node, or after a backoff if all nodes have been tried. */
-        private void repeat(RegistryException error, Optional<Duration> asked) {
+        private void retry(RegistryException error, Optional<Duration> retryAfter) {
             // Add the backoff to the requested delay, so that rejected clients do not all return at once.
-            goOn(
+            scheduleRetry(
                     error,
                     tried.size() < nodes.size()
                             ? Duration.ZERO
-                            : asked.orElse(Duration.ZERO).plus(backoff.pause(waits++, random)));
+                            : retryAfter.orElse(Duration.ZERO).plus(backoff.pause(waits++, random)));
         }
 
-        private void goOn(RegistryException error, Duration delay) {
+        private void scheduleRetry(RegistryException error, Duration delay) {
             long leftNanos = deadlineNanos - nanos.getAsLong() - delay.toNanos();
             if (made >= config.attemptsMax() || leftNanos < NANOS_PER_MILLI) {
                 fail(error);
             } else if (!takeRetry(error)) {
-                tally.retriesRefused.increment();
+                counters.retriesRefused.increment();
                 fail(error);
             } else if (delay.isZero()) {
                 next();
@@ -383,10 +389,10 @@ final class RegistryCalls {
         }
 
         private boolean takeRetry(RegistryException error) {
-            if (repeating == Repeating.WITHIN_SHARE && !nodes.hasFine(tried)) {
+            if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {
                 return false; // the refresh recurs anyway; save the budget for then
             }
-            boolean withinShare = error instanceof Overloaded || repeating == Repeating.WITHIN_SHARE;
+            boolean withinShare = error instanceof Overloaded || retryScope == RetryScope.WITHIN_SHARE;
             return withinShare ? budget.tryRetryWithinShare() : budget.tryRetry();
         }
 
@@ -396,7 +402,7 @@ final class RegistryCalls {
                 timer.after(delay, this::resume);
             } catch (RejectedExecutionException e) {
                 if (waiting.remove(this)) {
-                    letGo();
+                    releaseHold();
                     fail(otherwise);
                 }
                 return;
@@ -408,12 +414,12 @@ final class RegistryCalls {
 
         private void resume() {
             if (waiting.remove(this)) {
-                letGo();
+                releaseHold();
                 next();
             }
         }
 
-        private void letGo() {
+        private void releaseHold() {
             if (isHeld) {
                 isHeld = false;
                 held.decrementAndGet();
@@ -425,11 +431,11 @@ final class RegistryCalls {
          * node was unavailable.
          */
         private void fail(RegistryException error) {
-            tally.failed.increment();
+            counters.failed.increment();
             boolean elsewhere = error instanceof Unreachable
                     || error instanceof NotReady
                     || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
-            answer.completeExceptionally(
+            result.completeExceptionally(
                     outcomeUnknown && elsewhere
                             ? new OutcomeUnknown(
                                     "an earlier attempt got no response and may have been executed; last error: "

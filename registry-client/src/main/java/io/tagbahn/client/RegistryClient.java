@@ -129,7 +129,7 @@ public final class RegistryClient implements AutoCloseable {
     private CompletableFuture<Registration> registered(
             Instance instance, List<Tag> tags, RegistrationListener listener) {
         Registration registration = runtime.keeper().keep(instance, tags, listener);
-        return registration.firstAnswer().handle((grant, error) -> {
+        return registration.firstResponse().handle((grant, error) -> {
             if (error != null) {
                 runtime.keeper().abandon(registration.lease());
                 throw Failures.of(error);
@@ -157,7 +157,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private CompletableFuture<ServicePeers> discovered(String serviceName) {
         ServiceName name = new ServiceName(serviceName);
-        return runtime.kept().answer(new LookupQuery.Named(name));
+        return runtime.cache().lookup(new LookupQuery.Named(name));
     }
 
     /**
@@ -182,9 +182,9 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<TagPeers> tagDiscovered(List<String> tags) {
-        List<String> asked = List.copyOf(tags);
-        Tag.parseAll("serviceTags", asked); // rejects invalid tags without a round trip
-        return runtime.kept().answer(new LookupQuery.Tagged(asked));
+        List<String> requested = List.copyOf(tags);
+        Tag.parseAll("serviceTags", requested); // rejects invalid tags without a round trip
+        return runtime.cache().lookup(new LookupQuery.Tagged(requested));
     }
 
     /**
@@ -213,7 +213,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<SemanticAnswer> semanticDiscovered(MatchQuery query, Optional<Locality> near) {
-        return runtime.kept().answer(new LookupQuery.Meant(query, near));
+        return runtime.cache().lookup(new LookupQuery.Semantic(query, near));
     }
 
     // ------------------------------------------------------------ watches
@@ -225,10 +225,10 @@ public final class RegistryClient implements AutoCloseable {
      * @throws InvalidArgument if a tag is invalid; the error gives its index
      */
     public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
-        List<String> asked = List.copyOf(tags);
-        Tag.parseAll("serviceTags", asked);
-        return Watch.telling(
-                runtime.loops(), runtime.callbacks(), new WatchedTarget.Tags(asked), WatchUpdate::tags, listener);
+        List<String> requested = List.copyOf(tags);
+        Tag.parseAll("serviceTags", requested);
+        return Watch.withListener(
+                runtime.polling(), runtime.callbacks(), new WatchedTarget.Tags(requested), WatchUpdate::tags, listener);
     }
 
     /**
@@ -236,11 +236,11 @@ public final class RegistryClient implements AutoCloseable {
      * until the watch is closed.
      */
     public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
-        return Watch.telling(
-                runtime.loops(),
+        return Watch.withListener(
+                runtime.polling(),
                 runtime.callbacks(),
-                new WatchedTarget.Meant(query, near),
-                WatchUpdate::meant,
+                new WatchedTarget.Semantic(query, near),
+                WatchUpdate::semantic,
                 listener);
     }
 
@@ -278,7 +278,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private CompletableFuture<NamesPage> namesPage(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.guard().read((node, context) -> node.serviceNames(prefix, limit, cursor, context));
+        return runtime.calls().read((node, context) -> node.serviceNames(prefix, limit, cursor, context));
     }
 
     /**
@@ -299,7 +299,7 @@ public final class RegistryClient implements AutoCloseable {
     private CompletableFuture<NamesPage> everyName() {
         InferenceConfig limits = runtime.config().inference();
         return EntryPages.fetch(
-                runtime.guard(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
+                runtime.calls(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
     }
 
     // ------------------------------------------------------------ low-level calls
@@ -321,7 +321,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<LeaseGrant> advertised(RegisterRequest request) {
-        return runtime.guard().write((node, context) -> node.advertise(request, context));
+        return runtime.calls().write((node, context) -> node.advertise(request, context));
     }
 
     /** Renews leases once. A {@link Registration} is renewed automatically and does not need this. */
@@ -336,7 +336,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private CompletableFuture<HeartbeatResult> beaten(List<LeaseRef> leases) {
         List<LeaseRef> sent = List.copyOf(leases);
-        return runtime.guard().write((node, context) -> node.heartbeat(sent, context));
+        return runtime.calls().write((node, context) -> node.heartbeat(sent, context));
     }
 
     /**
@@ -355,7 +355,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<Void> deregistered(LeaseRef lease) {
-        return runtime.guard().write((node, context) -> node.deregister(lease, context));
+        return runtime.calls().write((node, context) -> node.deregister(lease, context));
     }
 
     /**
@@ -374,39 +374,39 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     private CompletableFuture<Void> statusSet(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        return runtime.guard().write((node, context) -> node.setStatus(instance, status, reason, context));
+        return runtime.calls().write((node, context) -> node.setStatus(instance, status, reason, context));
     }
 
     // ------------------------------------------------------------ cluster
 
     /** Returns the cluster's members as seen by the responding node. */
     public List<Member> members() {
-        return runtime.awaitRead(runtime.guard().read(RegistryNode::members));
+        return runtime.awaitRead(runtime.calls().read(RegistryNode::members));
     }
 
     /** Asynchronous version of {@link #members}. */
     public CompletionStage<List<Member>> membersAsync() {
-        return runtime.callbacks().on(runtime.guard().read(RegistryNode::members));
+        return runtime.callbacks().on(runtime.calls().read(RegistryNode::members));
     }
 
     /** Returns the ids of the nodes that own a tag, first owner first. */
     public List<String> owners(String tag) {
-        return runtime.awaitRead(runtime.guard().read((node, context) -> node.owners(tag, context)));
+        return runtime.awaitRead(runtime.calls().read((node, context) -> node.owners(tag, context)));
     }
 
     /** Asynchronous version of {@link #owners}. */
     public CompletionStage<List<String>> ownersAsync(String tag) {
-        return runtime.callbacks().on(runtime.guard().read((node, context) -> node.owners(tag, context)));
+        return runtime.callbacks().on(runtime.calls().read((node, context) -> node.owners(tag, context)));
     }
 
     /** Returns the status of the responding node. */
     public NodeStatus status() {
-        return runtime.awaitRead(runtime.guard().read(RegistryNode::status));
+        return runtime.awaitRead(runtime.calls().read(RegistryNode::status));
     }
 
     /** Asynchronous version of {@link #status}. */
     public CompletionStage<NodeStatus> statusAsync() {
-        return runtime.callbacks().on(runtime.guard().read(RegistryNode::status));
+        return runtime.callbacks().on(runtime.calls().read(RegistryNode::status));
     }
 
     /** Returns the client's monotonic clock, in nanoseconds from an arbitrary origin. */
@@ -416,7 +416,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Runs a task on the callback thread after a delay. The task does not run once the client is closed. */
     public void after(Duration delay, Runnable task) {
-        runtime.loops().after(delay, runtime.callbacks().coalesced(runtime.timer(), task)::ask);
+        runtime.polling().after(delay, runtime.callbacks().coalesced(runtime.timer(), task)::request);
     }
 
     /** Returns a snapshot of this client's counters: attempts, retries, rejections and cache use. */

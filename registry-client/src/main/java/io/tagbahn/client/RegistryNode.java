@@ -51,7 +51,7 @@ interface RegistryNode {
     CompletionStage<NodeStatus> status(CallContext context);
 
     /** Returns this node's semantic, watch and ontology calls. */
-    SemanticNode meaning();
+    SemanticNode semantics();
 
     AccessNode access();
 

@@ -67,7 +67,7 @@ public final class RegistryOntologies {
     }
 
     private CompletableFuture<OntologyReceipt> putting(OntologyFile file, boolean dryRun) {
-        return call((node, context) -> node.meaning().putOntology(file, dryRun, context));
+        return call((node, context) -> node.semantics().putOntology(file, dryRun, context));
     }
 
     /**
@@ -85,7 +85,7 @@ public final class RegistryOntologies {
     }
 
     CompletableFuture<OntologyDocument> getting(Iri iri) {
-        return call((node, context) -> node.meaning().getOntology(iri, context));
+        return call((node, context) -> node.semantics().getOntology(iri, context));
     }
 
     /** Lists all documents, sorted by IRI. */
@@ -99,7 +99,7 @@ public final class RegistryOntologies {
     }
 
     CompletableFuture<List<OntologyInfo>> listing() {
-        return call((node, context) -> node.meaning().listOntologies(context));
+        return call((node, context) -> node.semantics().listOntologies(context));
     }
 
     /**
@@ -117,11 +117,11 @@ public final class RegistryOntologies {
     }
 
     private CompletableFuture<Void> removing(Iri iri) {
-        return call((node, context) -> node.meaning().removeOntology(iri, context));
+        return call((node, context) -> node.semantics().removeOntology(iri, context));
     }
 
     private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
-        return runtime.guard().call(timeout, Criticality.NORMAL, call);
+        return runtime.calls().call(timeout, Criticality.NORMAL, call);
     }
 
     private <T> T await(CompletableFuture<T> answer) {

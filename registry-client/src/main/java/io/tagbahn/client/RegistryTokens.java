@@ -78,6 +78,6 @@ public final class RegistryTokens {
 
     private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {
         Duration timeout = runtime.config().call().writeTimeout();
-        return runtime.guard().call(timeout, Criticality.NORMAL, call);
+        return runtime.calls().call(timeout, Criticality.NORMAL, call);
     }
 }

@@ -24,7 +24,7 @@ final class RetryAfterWindows {
         this.nanos = nanos;
     }
 
-    synchronized void ask(Criticality rejected, Duration time) {
+    synchronized void open(Criticality rejected, Duration time) {
         long until = nanos.getAsLong() + Math.min(time.toNanos(), MAX.toNanos());
         for (Criticality each : Criticality.values()) {
             if (each.compareTo(rejected) <= 0) {

@@ -83,7 +83,7 @@ public final class SemanticCopy implements AutoCloseable {
         this.index = TagIndex.empty(given.orElseGet(Closure::empty));
         this.hasOntologies = given.isPresent();
         this.entries = new CatalogMirror(
-                runtime.loops(),
+                runtime.polling(),
                 runtime.config().inference().entriesMax(),
                 (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
         this.ontologies = given.isPresent()

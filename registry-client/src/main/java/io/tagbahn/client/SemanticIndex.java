@@ -192,7 +192,7 @@ public final class SemanticIndex {
             }
             Optional<Snapshot> base = before.isDone() ? present(before) : Optional.empty();
             CompletableFuture<Snapshot> fetched = EntryPages.fetch(
-                            runtime.guard(), Optional.empty(), config.entriesMax(), deadline)
+                            runtime.calls(), Optional.empty(), config.entriesMax(), deadline)
                     .thenApplyAsync(page -> compiled(base, page, runtime.nanos().getAsLong()), runtime.inference());
             newest = fetched.exceptionallyCompose(
                     error -> base.map(CompletableFuture::completedFuture).orElseGet(() -> fetched));

@@ -43,7 +43,7 @@ final class TagHosts {
     }
 
     private CompletableFuture<TagPeers> batch(List<String> tags) {
-        return runtime.guard()
+        return runtime.calls()
                 .call(deadline.ofCall(), Criticality.NORMAL, (node, context) -> node.tagDiscover(tags, context))
                 .exceptionallyCompose(error -> {
                     Throwable cause = Futures.cause(error);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.DiscoveryCache.Good;
+import io.tagbahn.client.DiscoveryCache.CachedResult;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.ServiceName;
@@ -36,7 +36,7 @@ final class ThriftCacheCodec {
 
     private static final int NAMED = 1;
     private static final int TAGGED = 2;
-    private static final int MEANT = 3;
+    private static final int SEMANTIC = 3;
 
     /** No cached result is larger than this. */
     private static final int PART_BYTES_MAX = 256 << 20;
@@ -44,43 +44,43 @@ final class ThriftCacheCodec {
     private ThriftCacheCodec() {}
 
     /** @param nowMillis epoch time, used to store ages as timestamps that a later process can interpret */
-    static byte[] toBytes(List<Good<?>> answers, long nowMillis) throws IOException {
+    static byte[] toBytes(List<CachedResult<?>> results, long nowMillis) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(answers.size());
-        for (Good<?> each : answers) {
+        out.writeInt(results.size());
+        for (CachedResult<?> each : results) {
             out.writeLong(nowMillis - each.age().toMillis());
             write(each, out);
         }
         return bytes.toByteArray();
     }
 
-    private static void write(Good<?> good, DataOutputStream out) throws IOException {
-        LookupQuery<?> question = good.question();
-        if (question instanceof LookupQuery.Named named) {
-            ServicePeers answer = (ServicePeers) good.answer();
-            write(NAMED, new DiscoveryQuery(named.name().value()), toWire(answer), out);
-        } else if (question instanceof LookupQuery.Tagged tagged) {
-            TagPeers answer = (TagPeers) good.answer();
-            write(TAGGED, new TagDiscoveryQuery(tagged.tags()), toWire(answer), out);
-        } else if (question instanceof LookupQuery.Meant meant) {
-            SemanticQuery query = WireSemantics.toWire(meant.query());
-            meant.near().ifPresent(place -> query.setNear(WireInstance.toWire(place)));
+    private static void write(CachedResult<?> cached, DataOutputStream out) throws IOException {
+        LookupQuery<?> request = cached.query();
+        if (request instanceof LookupQuery.Named named) {
+            ServicePeers result = (ServicePeers) cached.result();
+            write(NAMED, new DiscoveryQuery(named.name().value()), toWire(result), out);
+        } else if (request instanceof LookupQuery.Tagged tagged) {
+            TagPeers result = (TagPeers) cached.result();
+            write(TAGGED, new TagDiscoveryQuery(tagged.tags()), toWire(result), out);
+        } else if (request instanceof LookupQuery.Semantic semantic) {
+            SemanticQuery query = WireSemantics.toWire(semantic.query());
+            semantic.near().ifPresent(place -> query.setNear(WireInstance.toWire(place)));
             write(
-                    MEANT,
+                    SEMANTIC,
                     query,
-                    toWire((SemanticAnswer) good.answer(), meant.query().explain()),
+                    toWire((SemanticAnswer) cached.result(), semantic.query().explain()),
                     out);
         } else {
-            throw new IllegalArgumentException("unknown query type: " + question);
+            throw new IllegalArgumentException("unknown query type: " + request);
         }
     }
 
-    private static void write(int kind, TBase<?, ?> question, TBase<?, ?> answer, DataOutputStream out)
+    private static void write(int kind, TBase<?, ?> request, TBase<?, ?> result, DataOutputStream out)
             throws IOException {
         out.writeByte(kind);
-        write(question, out);
-        write(answer, out);
+        write(request, out);
+        write(result, out);
     }
 
     private static void write(TBase<?, ?> part, DataOutputStream out) throws IOException {
@@ -93,26 +93,26 @@ final class ThriftCacheCodec {
         }
     }
 
-    private static DiscoveryResult toWire(ServicePeers answer) {
-        return new DiscoveryResult(peers(answer.instances())).setDegraded(answer.degraded());
+    private static DiscoveryResult toWire(ServicePeers result) {
+        return new DiscoveryResult(peers(result.instances())).setDegraded(result.degraded());
     }
 
-    private static TagDiscoveryResult toWire(TagPeers answer) {
+    private static TagDiscoveryResult toWire(TagPeers result) {
         Map<String, List<ServicePeer>> peers = new HashMap<>();
-        answer.instances().forEach((tag, instances) -> peers.put(tag, peers(instances)));
-        return new TagDiscoveryResult(peers).setDegraded(answer.degraded());
+        result.instances().forEach((tag, instances) -> peers.put(tag, peers(instances)));
+        return new TagDiscoveryResult(peers).setDegraded(result.degraded());
     }
 
-    private static SemanticResult toWire(SemanticAnswer answer, boolean explained) {
-        List<io.tagbahn.thrift.SemanticMatch> matches = answer.matches().stream()
+    private static SemanticResult toWire(SemanticAnswer result, boolean explained) {
+        List<io.tagbahn.thrift.SemanticMatch> matches = result.matches().stream()
                 .map(match -> WireSemantics.toWire(
                         new Match(match.tag(), match.degree(), match.distance(), match.explanation()),
                         peers(match.instances()),
                         explained))
                 .toList();
-        return new SemanticResult(matches, answer.ontologyVersion())
-                .setDegraded(answer.degraded())
-                .setDiagnostics(answer.diagnostics());
+        return new SemanticResult(matches, result.ontologyVersion())
+                .setDegraded(result.degraded())
+                .setDiagnostics(result.diagnostics());
     }
 
     private static List<ServicePeer> peers(List<Instance> instances) {
@@ -120,42 +120,42 @@ final class ThriftCacheCodec {
     }
 
     /** @throws IOException if the bytes were not produced by {@link #toBytes} or contain an invalid value */
-    static List<Good<?>> fromBytes(DataInputStream in, long nowMillis) throws IOException {
+    static List<CachedResult<?>> fromBytes(DataInputStream in, long nowMillis) throws IOException {
         int count = in.readInt();
-        List<Good<?>> answers = new ArrayList<>();
+        List<CachedResult<?>> results = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
                 Duration age = Duration.ofMillis(Math.max(0, nowMillis - in.readLong()));
-                answers.add(read(in, age));
+                results.add(read(in, age));
             }
         } catch (RuntimeException e) {
-            throw new IOException("cache entry " + answers.size() + " is invalid", e);
+            throw new IOException("cache entry " + results.size() + " is invalid", e);
         }
-        return answers;
+        return results;
     }
 
-    private static Good<?> read(DataInputStream in, Duration age) throws IOException {
+    private static CachedResult<?> read(DataInputStream in, Duration age) throws IOException {
         int kind = in.readByte();
         switch (kind) {
             case NAMED -> {
-                DiscoveryQuery question = part(in, new DiscoveryQuery());
-                DiscoveryResult answer = part(in, new DiscoveryResult());
-                return new Good<>(
-                        new LookupQuery.Named(new ServiceName(question.getServiceName())),
-                        new ServicePeers(WireInstance.fromPeers(answer.getPeers()), answer.isDegraded()),
+                DiscoveryQuery request = part(in, new DiscoveryQuery());
+                DiscoveryResult result = part(in, new DiscoveryResult());
+                return new CachedResult<>(
+                        new LookupQuery.Named(new ServiceName(request.getServiceName())),
+                        new ServicePeers(WireInstance.fromPeers(result.getPeers()), result.isDegraded()),
                         age);
             }
             case TAGGED -> {
-                TagDiscoveryQuery question = part(in, new TagDiscoveryQuery());
-                return new Good<>(
-                        new LookupQuery.Tagged(question.getServiceTags()),
+                TagDiscoveryQuery request = part(in, new TagDiscoveryQuery());
+                return new CachedResult<>(
+                        new LookupQuery.Tagged(request.getServiceTags()),
                         WireDiscovery.fromWire(part(in, new TagDiscoveryResult())),
                         age);
             }
-            case MEANT -> {
-                SemanticQuery question = part(in, new SemanticQuery());
-                return new Good<>(
-                        new LookupQuery.Meant(WireSemantics.fromWire(question), WireSemantics.near(question)),
+            case SEMANTIC -> {
+                SemanticQuery request = part(in, new SemanticQuery());
+                return new CachedResult<>(
+                        new LookupQuery.Semantic(WireSemantics.fromWire(request), WireSemantics.near(request)),
                         ThriftSemantics.fromWire(part(in, new SemanticResult())),
                         age);
             }

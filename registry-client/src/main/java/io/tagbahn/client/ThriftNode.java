@@ -49,20 +49,20 @@ final class ThriftNode implements RegistryNode {
 
     private final HostPort address;
     private final RpcClient rpc;
-    private final RpcClient waits;
-    private final SemanticNode meaning;
+    private final RpcClient longPolls;
+    private final SemanticNode semantics;
     private final AccessNode access;
 
     /**
      * @param rpc connection for ordinary calls
-     * @param waits connection for long polls, whose number and large responses would otherwise delay other calls,
+     * @param longPolls connection for long polls, whose number and large responses would otherwise delay other calls,
      *     especially heartbeats
      */
-    ThriftNode(HostPort address, RpcClient rpc, RpcClient waits) {
+    ThriftNode(HostPort address, RpcClient rpc, RpcClient longPolls) {
         this.address = address;
         this.rpc = rpc;
-        this.waits = waits;
-        this.meaning = new ThriftSemantics(this);
+        this.longPolls = longPolls;
+        this.semantics = new ThriftSemantics(this);
         this.access = new ThriftAccess(this);
     }
 
@@ -179,8 +179,8 @@ final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public SemanticNode meaning() {
-        return meaning;
+    public SemanticNode semantics() {
+        return semantics;
     }
 
     @Override
@@ -190,7 +190,7 @@ final class ThriftNode implements RegistryNode {
 
     @Override
     public void close() {
-        waits.close();
+        longPolls.close();
         rpc.close();
     }
 
@@ -205,9 +205,9 @@ final class ThriftNode implements RegistryNode {
     }
 
     /** Makes a long poll. */
-    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> waiting(
+    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> longPoll(
             String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
-        return call(waits, method, arguments, newResult, context, value);
+        return call(longPolls, method, arguments, newResult, context, value);
     }
 
     private static <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> call(

@@ -45,7 +45,7 @@ final class ThriftSemantics implements SemanticNode {
     private static final String GZIP = "gzip";
 
     /** Larger documents are sent gzip-compressed. */
-    private static final int PACKED_FROM_BYTES = 64 << 10;
+    private static final int COMPRESS_ABOVE_BYTES = 64 << 10;
 
     /** The largest document that a registry can store. */
     private static final int DOCUMENT_BYTES_MAX = 1 << 30;
@@ -91,7 +91,7 @@ final class ThriftSemantics implements SemanticNode {
     public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
         CatalogQuery query = new CatalogQuery().setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
-        return node.waiting(
+        return node.longPoll(
                 "catalog",
                 new Discovery.catalog_args(query),
                 Discovery.catalog_result::new,
@@ -109,7 +109,7 @@ final class ThriftSemantics implements SemanticNode {
         WatchQuery query =
                 new WatchQuery(toWire(target)).setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
-        return node.waiting("watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
+        return node.longPoll("watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
             WatchResult wire = ThriftNode.present(result.getSuccess());
             return new WatchUpdate(
                     wire.getToken(),
@@ -122,9 +122,9 @@ final class ThriftSemantics implements SemanticNode {
         if (target instanceof WatchedTarget.Tags tags) {
             return WatchTarget.serviceTags(tags.tags());
         }
-        if (target instanceof WatchedTarget.Meant meant) {
-            SemanticQuery wire = WireSemantics.toWire(meant.query());
-            meant.near().ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
+        if (target instanceof WatchedTarget.Semantic semantic) {
+            SemanticQuery wire = WireSemantics.toWire(semantic.query());
+            semantic.near().ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
             return WatchTarget.semantic(wire);
         }
         throw new IllegalArgumentException("unknown watch target: " + target);
@@ -132,13 +132,13 @@ final class ThriftSemantics implements SemanticNode {
 
     @Override
     public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, boolean dryRun, CallContext context) {
-        boolean packed = file.document().length > PACKED_FROM_BYTES;
+        boolean compressed = file.document().length > COMPRESS_ABOVE_BYTES;
         PutOntologyQuery query = new PutOntologyQuery(
                         file.iri().value(),
-                        ByteBuffer.wrap(packed ? packed(file.document()) : file.document()),
+                        ByteBuffer.wrap(compressed ? compress(file.document()) : file.document()),
                         file.format().mediaType())
                 .setContext(WireContext.toWire(context));
-        if (packed) {
+        if (compressed) {
             query.setContentEncoding(GZIP);
         }
         if (dryRun) {
@@ -162,7 +162,7 @@ final class ThriftSemantics implements SemanticNode {
                 context,
                 result -> {
                     io.tagbahn.thrift.OntologyDocument wire = ThriftNode.present(result.getSuccess());
-                    byte[] document = wire.isSetContentEncoding() ? unpacked(wire.getDocument()) : wire.getDocument();
+                    byte[] document = wire.isSetContentEncoding() ? decompress(wire.getDocument()) : wire.getDocument();
                     return new OntologyDocument(WireOntology.fromWire(wire.getInfo()), document, wire.getMediaType());
                 });
     }
@@ -192,7 +192,7 @@ final class ThriftSemantics implements SemanticNode {
         return new OntologyQuery(iri.value()).setContext(WireContext.toWire(context));
     }
 
-    private static byte[] packed(byte[] document) {
+    private static byte[] compress(byte[] document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(document.length / 4 + 64);
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(document);
@@ -202,8 +202,8 @@ final class ThriftSemantics implements SemanticNode {
         return out.toByteArray();
     }
 
-    private static byte[] unpacked(byte[] packed) {
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
+    private static byte[] decompress(byte[] compressed) {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             return in.readNBytes(DOCUMENT_BYTES_MAX);
         } catch (IOException e) {
             throw new RegistryFault("the registry sent a document with invalid gzip data", e);

@@ -96,7 +96,7 @@ public final class TokenSource {
     /** A token file and the token last read from it. */
     private static final class TokenFile {
 
-        private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+        private static final long RELOAD_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
         private final Path file;
         private final LongSupplier nanos;
@@ -113,7 +113,7 @@ public final class TokenSource {
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read token file " + file + ": " + e, e);
             }
-            this.nextNanos = nanos.getAsLong() + LOOK_NANOS;
+            this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
         }
 
         private String read() throws IOException {
@@ -126,13 +126,13 @@ public final class TokenSource {
         synchronized Optional<String> token() {
             long nowNanos = nanos.getAsLong();
             if (nowNanos - nextNanos >= 0) {
-                nextNanos = nowNanos + LOOK_NANOS;
-                lookAgain();
+                nextNanos = nowNanos + RELOAD_CHECK_NANOS;
+                reload();
             }
             return token;
         }
 
-        private void lookAgain() {
+        private void reload() {
             try {
                 FileTime now = Files.getLastModifiedTime(file);
                 if (!now.equals(modified)) {

@@ -19,51 +19,51 @@ public final class Watch implements AutoCloseable {
 
     private static final Duration WAIT = Duration.ofSeconds(30);
     /** Allowance on top of the wait. The sum is doubled, because a first attempt gets only half of the deadline. */
-    private static final Duration BESIDES = Duration.ofSeconds(5);
+    private static final Duration SLACK = Duration.ofSeconds(5);
 
-    private final PollingContext loops;
+    private final PollingContext polling;
     private final WatchedTarget target;
-    private final Told told;
-    private final RegistryCalls.Stay stay = new RegistryCalls.Stay();
+    private final Observer observer;
+    private final RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
     private volatile Optional<String> token = Optional.empty();
     private volatile boolean closed;
     private int failures;
-    private long answeredNanos;
+    private long respondedNanos;
 
     /** Receives updates and errors, from one thread at a time. Implementations must not block. */
-    interface Told {
-        void answer(WatchUpdate answer);
+    interface Observer {
+        void onUpdate(WatchUpdate answer);
 
-        void error(RegistryException error);
+        void onError(RegistryException error);
 
         /** The watch was closed: deliver nothing more, not even pending updates. */
         default void closed() {}
     }
 
-    Watch(PollingContext loops, WatchedTarget target, Told told) {
-        this.loops = loops;
+    Watch(PollingContext polling, WatchedTarget target, Observer observer) {
+        this.polling = polling;
         this.target = target;
-        this.told = told;
-        this.answeredNanos = loops.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
+        this.observer = observer;
+        this.respondedNanos = polling.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
     }
 
     /** Starts a watch that notifies a listener. */
-    static <A> Watch telling(
-            PollingContext loops,
+    static <A> Watch withListener(
+            PollingContext polling,
             Callbacks callbacks,
             WatchedTarget target,
             Function<WatchUpdate, Optional<A>> answerOf,
             WatchListener<A> listener) {
-        Latest<A> latest = new Latest<>(callbacks, loops.timer(), listener);
-        return new Watch(loops, target, new Told() {
+        Latest<A> latest = new Latest<>(callbacks, polling.timer(), listener);
+        return new Watch(polling, target, new Observer() {
                     @Override
-                    public void answer(WatchUpdate answer) {
-                        answerOf.apply(answer).ifPresent(latest::tell);
+                    public void onUpdate(WatchUpdate answer) {
+                        answerOf.apply(answer).ifPresent(latest::deliver);
                     }
 
                     @Override
-                    public void error(RegistryException error) {
-                        latest.tell(error);
+                    public void onError(RegistryException error) {
+                        latest.deliver(error);
                     }
 
                     @Override
@@ -80,60 +80,60 @@ public final class Watch implements AutoCloseable {
     }
 
     private void next() {
-        if (closed || loops.isClosed().getAsBoolean()) {
+        if (closed || polling.isClosed().getAsBoolean()) {
             return;
         }
-        CompletionStage<WatchUpdate> call = loops.guard()
-                .waitingCall(
-                        WAIT.plus(BESIDES).multipliedBy(2),
-                        stay,
-                        (node, context) -> node.meaning().watch(target, token, WAIT, context));
+        CompletionStage<WatchUpdate> call = polling.calls()
+                .longPoll(
+                        WAIT.plus(SLACK).multipliedBy(2),
+                        affinity,
+                        (node, context) -> node.semantics().watch(target, token, WAIT, context));
         call.whenComplete((answer, error) -> {
             if (closed) {
                 return;
             }
             if (error == null) {
-                answered(answer);
+                responded(answer);
             } else {
                 failed(Failures.of(error));
             }
         });
     }
 
-    private void answered(WatchUpdate answer) {
-        long nowNanos = loops.nanos().getAsLong();
-        Duration pause = loops.pauseSince(answeredNanos);
-        answeredNanos = nowNanos + pause.toNanos();
+    private void responded(WatchUpdate answer) {
+        long nowNanos = polling.nanos().getAsLong();
+        Duration pause = polling.pauseSince(respondedNanos);
+        respondedNanos = nowNanos + pause.toNanos();
         failures = 0;
         token = Optional.of(answer.token());
-        told.answer(answer);
-        goOn(pause);
+        observer.onUpdate(answer);
+        scheduleNext(pause);
     }
 
     private void failed(RegistryException error) {
-        told.error(error);
+        observer.onError(error);
         if (error instanceof InvalidArgument) {
             closed = true; // a retry would fail the same way
             return;
         }
-        goOn(loops.pauseAfter(failures++));
+        scheduleNext(polling.pauseAfter(failures++));
     }
 
-    private void goOn(Duration pause) {
-        closed |= !loops.after(pause, this::next);
+    private void scheduleNext(Duration pause) {
+        closed |= !polling.after(pause, this::next);
     }
 
     /** Stops the watch without waiting for the poll in flight. Idempotent. */
     @Override
     public void close() {
         closed = true;
-        told.closed();
+        observer.closed();
     }
 
     /** Delivers the newest result to a listener, skipping those that it was too slow for. */
     private static final class Latest<A> {
         private final WatchListener<A> listener;
-        private final CoalescingTask telling;
+        private final CoalescingTask delivery;
         /** The undelivered result and error. Guarded by this. */
         private Optional<A> newest = Optional.empty();
 
@@ -142,26 +142,26 @@ public final class Watch implements AutoCloseable {
 
         Latest(Callbacks callbacks, Scheduler timer, WatchListener<A> listener) {
             this.listener = listener;
-            this.telling = callbacks.coalesced(timer, this::tellNewest);
+            this.delivery = callbacks.coalesced(timer, this::deliverNewest);
         }
 
-        void tell(A answer) {
+        void deliver(A answer) {
             synchronized (this) {
                 newest = Optional.of(answer);
                 failure = Optional.empty();
             }
-            telling.ask();
+            delivery.request();
         }
 
         /** Queues an error, which is delivered after any undelivered result. */
-        void tell(RegistryException error) {
+        void deliver(RegistryException error) {
             synchronized (this) {
                 failure = Optional.of(error);
             }
-            telling.ask();
+            delivery.request();
         }
 
-        private void tellNewest() {
+        private void deliverNewest() {
             Optional<A> answer;
             Optional<RegistryException> error;
             synchronized (this) {
@@ -179,7 +179,7 @@ public final class Watch implements AutoCloseable {
 
         void end() {
             ended = true;
-            telling.end();
+            delivery.end();
         }
     }
 }

@@ -9,4 +9,4 @@ import java.util.Optional;
  *
  * @param token identifies the result that the caller now has
  */
-record WatchUpdate(String token, Optional<TagPeers> tags, Optional<SemanticAnswer> meant) {}
+record WatchUpdate(String token, Optional<TagPeers> tags, Optional<SemanticAnswer> semantic) {}

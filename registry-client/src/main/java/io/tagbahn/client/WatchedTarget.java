@@ -18,5 +18,5 @@ sealed interface WatchedTarget {
     }
 
     /** A semantic lookup. */
-    record Meant(MatchQuery query, Optional<Locality> near) implements WatchedTarget {}
+    record Semantic(MatchQuery query, Optional<Locality> near) implements WatchedTarget {}
 }

@@ -53,7 +53,7 @@ class CallbacksTest {
         CountDownLatch release = new CountDownLatch(1);
         Callbacks callbacks = full(release);
         AtomicInteger told = new AtomicInteger();
-        callbacks.tell(told::incrementAndGet);
+        callbacks.notifyListener(told::incrementAndGet);
         release.countDown();
         callbacks.close();
         assertThat(told).hasValue(0);

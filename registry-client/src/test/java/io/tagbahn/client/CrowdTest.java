@@ -106,7 +106,7 @@ class CrowdTest {
         LookupQuery.Named question = new LookupQuery.Named(new ServiceName("s"));
         while (timer.getAsLong() < until) {
             timer.run(Duration.ofNanos((long) (-Math.log(1 - random.nextDouble()) / perSecond * 1e9)));
-            answers.add(clients.get(random.nextInt(clients.size())).kept.answer(question));
+            answers.add(clients.get(random.nextInt(clients.size())).kept.lookup(question));
             calls++;
         }
         timer.run(Duration.ofSeconds(1));
@@ -192,14 +192,14 @@ class CrowdTest {
                 .toList();
         assertThat(clients)
                 .allSatisfy(client -> questions.forEach(
-                        question -> assertThat(client.kept.answer(question)).isNotNull()));
+                        question -> assertThat(client.kept.lookup(question)).isNotNull()));
         timer.run(Duration.ofSeconds(40));
         double normal = arrivedIn(Duration.ofSeconds(40)) / 40.0;
         down(true);
         timer.run(Duration.ofSeconds(60));
         assertThat(clients)
                 .allSatisfy(client -> questions.forEach(question -> {
-                    ServicePeers answer = client.kept.answer(question).join();
+                    ServicePeers answer = client.kept.lookup(question).join();
                     assertThat(answer.instances()).hasSize(1);
                     assertThat(answer.freshness().stale()).isTrue();
                     assertThat(answer.freshness().age()).isBetween(Duration.ofSeconds(59), Duration.ofSeconds(65));
@@ -212,7 +212,7 @@ class CrowdTest {
         }
         assertThat(clients)
                 .allSatisfy(client -> questions.forEach(question -> assertThat(
-                                client.kept.answer(question).join().freshness().stale())
+                                client.kept.lookup(question).join().freshness().stale())
                         .isFalse()));
     }
 }

@@ -4,7 +4,7 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.client.DiscoveryCache.Good;
+import io.tagbahn.client.DiscoveryCache.CachedResult;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
@@ -55,7 +55,7 @@ class DiscoveryCacheFileTest {
                 .withWeight(50);
     }
 
-    private static List<Good<?>> answers() {
+    private static List<CachedResult<?>> answers() {
         String tag = "http://example.org/obras#Livro";
         MatchQuery query = MatchQuery.of(TagPattern.parse("http://example.org/obras#Obra"))
                 .inMode(MatchMode.ANY)
@@ -64,16 +64,16 @@ class DiscoveryCacheFileTest {
         SemanticMatch match =
                 new SemanticMatch(tag, Degree.SPECIALISES, 1, List.of("<a> <b> <c>"), List.of(instance(2)));
         return List.of(
-                new Good<>(
+                new CachedResult<>(
                         new LookupQuery.Named(new ServiceName("books")),
                         new ServicePeers(List.of(instance(1), instance(2)), false),
                         Duration.ofSeconds(3)),
-                new Good<>(
+                new CachedResult<>(
                         new LookupQuery.Tagged(List.of(tag, "films")),
                         new TagPeers(Map.of(tag, List.of(instance(1))), true),
                         Duration.ofSeconds(2)),
-                new Good<>(
-                        new LookupQuery.Meant(query, Optional.of(PLACE)),
+                new CachedResult<>(
+                        new LookupQuery.Semantic(query, Optional.of(PLACE)),
                         new SemanticAnswer(List.of(match), "v1", false, List.of("no such term: x")),
                         Duration.ofSeconds(1)));
     }
@@ -82,11 +82,11 @@ class DiscoveryCacheFileTest {
     void whatWasWrittenIsReadAndHasAgedMeanwhile() throws Exception {
         file.write(answers());
         now = now.plusSeconds(60);
-        List<Good<?>> read = file.read();
+        List<CachedResult<?>> read = file.read();
         assertThat(read).hasSize(3);
         for (int i = 0; i < 3; i++) {
-            assertThat(read.get(i).question()).isEqualTo(answers().get(i).question());
-            assertThat(read.get(i).answer()).isEqualTo(answers().get(i).answer());
+            assertThat(read.get(i).query()).isEqualTo(answers().get(i).query());
+            assertThat(read.get(i).result()).isEqualTo(answers().get(i).result());
             assertThat(read.get(i).age()).isEqualTo(answers().get(i).age().plusSeconds(60));
         }
     }

@@ -57,7 +57,7 @@ class DiscoveryCacheTest {
     }
 
     private static CompletableFuture<ServicePeers> ask(SimulatedClient client) {
-        CompletableFuture<ServicePeers> answer = client.kept.answer(BOOKS);
+        CompletableFuture<ServicePeers> answer = client.kept.lookup(BOOKS);
         for (int i = 0; i < 1_200 && !answer.isDone(); i++) {
             client.timer.run(Duration.ofMillis(1));
         }
@@ -69,7 +69,7 @@ class DiscoveryCacheTest {
     }
 
     private static void begin(SimulatedClient client, String name) {
-        assertThat(client.kept.answer(new LookupQuery.Named(new ServiceName(name))))
+        assertThat(client.kept.lookup(new LookupQuery.Named(new ServiceName(name))))
                 .isNotNull();
     }
 
@@ -204,11 +204,11 @@ class DiscoveryCacheTest {
         }
         down(client, true);
         for (String name : List.of("a", "c", "d")) {
-            CompletableFuture<ServicePeers> answer = client.kept.answer(new LookupQuery.Named(new ServiceName(name)));
+            CompletableFuture<ServicePeers> answer = client.kept.lookup(new LookupQuery.Named(new ServiceName(name)));
             client.timer.run(Duration.ofSeconds(1));
             assertThat(answer).as(name).isCompleted();
         }
-        CompletableFuture<ServicePeers> gone = client.kept.answer(new LookupQuery.Named(new ServiceName("b")));
+        CompletableFuture<ServicePeers> gone = client.kept.lookup(new LookupQuery.Named(new ServiceName("b")));
         client.timer.run(Duration.ofSeconds(1));
         assertThat(gone).isCompletedExceptionally();
     }
@@ -245,7 +245,7 @@ class DiscoveryCacheTest {
             fill(client);
             for (int i = 0; i < 400; i++) {
                 for (int asked = 0; asked < (often == 0 ? 1 : 1_000); asked++) {
-                    assertThat(client.kept.answer(BOOKS)).isCompleted();
+                    assertThat(client.kept.lookup(BOOKS)).isCompleted();
                 }
                 client.timer.run(Duration.ofMillis(100));
             }
@@ -258,7 +258,7 @@ class DiscoveryCacheTest {
     void callsThatComeTogetherAskOnce() {
         SimulatedClient client = client(REMEMBERING);
         List<CompletableFuture<ServicePeers>> answers =
-                IntStream.range(0, 100).mapToObj(i -> client.kept.answer(BOOKS)).toList();
+                IntStream.range(0, 100).mapToObj(i -> client.kept.lookup(BOOKS)).toList();
         client.timer.run(Duration.ofMillis(10));
         assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
         assertThat(lookups(client)).isEqualTo(1);
@@ -270,8 +270,8 @@ class DiscoveryCacheTest {
         fill(client);
         hosts(client, 7);
         client.timer.run(INTERVAL.plusMillis(10));
-        assertThat(ports(client.kept.answer(BOOKS))).containsExactly(7);
-        assertThat(client.kept.answer(BOOKS).join().freshness().stale()).isFalse();
+        assertThat(ports(client.kept.lookup(BOOKS))).containsExactly(7);
+        assertThat(client.kept.lookup(BOOKS).join().freshness().stale()).isFalse();
     }
 
     @Test
@@ -280,12 +280,12 @@ class DiscoveryCacheTest {
         hosts(client);
         fill(client);
         for (int i = 0; i < 100; i++) {
-            assertThat(SimulatedClient.failure(client.kept.answer(BOOKS))).isInstanceOf(NoPeersAvailable.class);
+            assertThat(SimulatedClient.failure(client.kept.lookup(BOOKS))).isInstanceOf(NoPeersAvailable.class);
         }
         assertThat(lookups(client)).isEqualTo(1);
         hosts(client, 5);
         client.timer.run(INTERVAL.plusMillis(10));
-        assertThat(ports(client.kept.answer(BOOKS))).containsExactly(5);
+        assertThat(ports(client.kept.lookup(BOOKS))).containsExactly(5);
     }
 
     @Test
@@ -318,11 +318,11 @@ class DiscoveryCacheTest {
             long refreshes = client.tally.refreshes.sum();
             client.timer.runUntil(INTERVAL.plusMillis(10), () -> client.tally.refreshes.sum() > refreshes);
             client.timer.run(Duration.ofMillis(200));
-            assertThat(ports(client.kept.answer(BOOKS))).as(failure.toString()).containsExactly(1, 2);
+            assertThat(ports(client.kept.lookup(BOOKS))).as(failure.toString()).containsExactly(1, 2);
             rejecting(client, Optional.empty());
             hosts(client, 3);
             client.timer.run(INTERVAL.plusMillis(10));
-            assertThat(client.kept.answer(BOOKS).join().instances())
+            assertThat(client.kept.lookup(BOOKS).join().instances())
                     .as(failure.toString())
                     .extracting(instance -> instance.address().port())
                     .contains(3);
@@ -340,7 +340,7 @@ class DiscoveryCacheTest {
         client.nodes.forEach(node -> node.hung = false);
         hosts(client, 1, 2, 3);
         client.timer.run(INTERVAL.plusMillis(10));
-        assertThat(ports(client.kept.answer(BOOKS))).containsExactly(1, 2, 3);
+        assertThat(ports(client.kept.lookup(BOOKS))).containsExactly(1, 2, 3);
     }
 
     @Test
@@ -349,14 +349,14 @@ class DiscoveryCacheTest {
         fill(client);
         down(client, true);
         for (int i = 0; i < 600; i++) {
-            assertThat(client.kept.answer(BOOKS).join().instances()).hasSize(2);
+            assertThat(client.kept.lookup(BOOKS).join().instances()).hasSize(2);
             client.timer.run(Duration.ofMillis(100));
         }
         assertThat(client.tally.refreshes.sum()).isBetween(12L, 22L);
-        assertThat(client.kept.answer(BOOKS).join().freshness().stale()).isTrue();
+        assertThat(client.kept.lookup(BOOKS).join().freshness().stale()).isTrue();
         down(client, false);
         client.timer.run(INTERVAL.plusSeconds(1));
-        assertThat(client.kept.answer(BOOKS).join().freshness().stale()).isFalse();
+        assertThat(client.kept.lookup(BOOKS).join().freshness().stale()).isFalse();
     }
 
     @Test
@@ -368,13 +368,13 @@ class DiscoveryCacheTest {
         down(client, false);
         hosts(client);
         client.timer.run(INTERVAL.plusMillis(10));
-        ServicePeers standingIn = client.kept.answer(BOOKS).join();
+        ServicePeers standingIn = client.kept.lookup(BOOKS).join();
         assertThat(standingIn.instances()).hasSize(2);
         assertThat(standingIn.freshness().stale()).isTrue();
         assertThat(standingIn.degraded()).isTrue();
         hosts(client, 1, 2);
         client.timer.run(INTERVAL.plusMillis(10));
-        assertThat(client.kept.answer(BOOKS).join().freshness().stale()).isFalse();
+        assertThat(client.kept.lookup(BOOKS).join().freshness().stale()).isFalse();
     }
 
     @Test

@@ -47,7 +47,7 @@ class FollowingTest {
     }
 
     private Watch watch(QueueingExecutor callbacks) {
-        return Watch.telling(loops, new Callbacks(callbacks), TARGET, WatchUpdate::tags, listener);
+        return Watch.withListener(loops, new Callbacks(callbacks), TARGET, WatchUpdate::tags, listener);
     }
 
     private int calls() {
@@ -166,14 +166,14 @@ class FollowingTest {
         QueueingExecutor thread = new QueueingExecutor(1);
         AtomicInteger done = new AtomicInteger();
         CoalescingTask task = new CoalescingTask(thread, client.timer, done::incrementAndGet);
-        task.ask();
-        task.ask();
+        task.request();
+        task.request();
         thread.runAll();
         assertThat(done).hasValue(1);
         thread.shutdown();
-        task.ask();
+        task.request();
         client.timer.run(Duration.ofSeconds(1));
-        task.ask();
+        task.request();
         client.timer.run(Duration.ofSeconds(1));
         assertThat(done).hasValue(1);
     }

@@ -148,7 +148,7 @@ final class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public SemanticNode meaning() {
+    public SemanticNode semantics() {
         return meaning.orElseThrow(UnsupportedOperationException::new);
     }
 

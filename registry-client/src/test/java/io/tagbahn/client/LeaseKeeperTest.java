@@ -355,7 +355,7 @@ class LeaseKeeperTest {
         client.registry.refusedTags.add("urn:t:20005");
         Registration registration = client.keeper.keep(BOOKS, tags, events);
         client.timer.run(Duration.ofSeconds(1));
-        assertThat(failure(registration.firstAnswer()))
+        assertThat(failure(registration.firstResponse()))
                 .isInstanceOfSatisfying(
                         InvalidArgument.class, e -> assertThat(e.field()).isEqualTo("serviceTags[20005]"));
     }
@@ -365,7 +365,7 @@ class LeaseKeeperTest {
         cut();
         Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofMinutes(2));
-        assertThat(failure(registration.firstAnswer())).isInstanceOf(Unreachable.class);
+        assertThat(failure(registration.firstResponse())).isInstanceOf(Unreachable.class);
         assertThat(registration.firstGrant()).isNotDone();
         heal();
         client.timer.run(Duration.ofSeconds(6));

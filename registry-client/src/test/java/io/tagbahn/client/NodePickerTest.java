@@ -74,7 +74,7 @@ class NodePickerTest {
     private void eject(NodePicker picker, int number) {
         NodePicker.Pick pick = pickOf(picker, number);
         timer.run(TICK);
-        pick.gone();
+        pick.unavailable();
     }
 
     private Map<HostPort, Integer> counts(NodePicker picker, int picks, Duration... latencies) {
@@ -85,7 +85,7 @@ class NodePickerTest {
             int number =
                     Integer.parseInt(pick.node().address().host().toString().substring(7));
             timer.run(latencies.length == 0 ? TICK : latencies[number - 1]);
-            pick.answered();
+            pick.responded();
         }
         return counts;
     }
@@ -132,7 +132,7 @@ class NodePickerTest {
             NodePicker.Pick pick = pick(picker);
             assertThat(pick.known().distance()).isEqualTo(1);
             timer.run(TICK);
-            pick.answered();
+            pick.responded();
         }
         List<NodePicker.Pick> pending = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
@@ -158,10 +158,10 @@ class NodePickerTest {
             timer.run(Duration.ofMillis(most / 5 + 2));
             NodePicker.Pick probe = pick(picker);
             assertThat(probe.node().address()).isEqualTo(address(1));
-            probe.gone();
+            probe.unavailable();
         }
         timer.run(EJECTED_MAX);
-        pick(picker).answered();
+        pick(picker).responded();
         assertThat(node(picker, 1).health(timer.getAsLong())).isEqualTo(Health.FINE);
         timer.run(EJECTED_MAX);
         eject(picker, 1);
@@ -180,7 +180,7 @@ class NodePickerTest {
         for (int i = 0; i < 100; i++) {
             assertThat(pick(picker).node().address()).isNotEqualTo(address(1));
         }
-        probe.answered();
+        probe.responded();
         assertThat(node(picker, 1).health(timer.getAsLong())).isEqualTo(Health.FINE);
     }
 
@@ -198,23 +198,23 @@ class NodePickerTest {
                     case 0 -> timer.run(NodePicker.PROBE_LAPSES_AFTER); // never ends
                     case 1 -> {
                         timer.run(Duration.ofMillis(500));
-                        probe.silent();
+                        probe.timedOut();
                         timer.run(EJECTED_MAX);
                     }
                     case 2 -> {
-                        probe.gone();
-                        probe.gone(); // ends once
+                        probe.unavailable();
+                        probe.unavailable(); // ends once
                         timer.run(EJECTED_MAX);
                     }
                     default -> {
-                        probe.silent(); // at once: says nothing
+                        probe.timedOut(); // at once: says nothing
                         timer.run(NodePicker.PROBE_LAPSES_AFTER);
                     }
                 }
             }
             NodePicker.Pick last = pick(picker);
             assertThat(last.node().address()).as("seed " + seed).isEqualTo(address(1));
-            last.answered();
+            last.responded();
             assertThat(node(picker, 1).health(timer.getAsLong()))
                     .as("seed " + seed)
                     .isEqualTo(Health.FINE);
@@ -229,7 +229,7 @@ class NodePickerTest {
             underWay.add(pick(picker));
         }
         timer.run(TICK);
-        underWay.forEach(NodePicker.Pick::gone);
+        underWay.forEach(NodePicker.Pick::unavailable);
         assertThat(picker.ejections()).isEqualTo(1);
         timer.run(EJECTED);
         assertThat(node(picker, 1).health(timer.getAsLong())).isEqualTo(Health.PROBE_DUE);
@@ -241,7 +241,7 @@ class NodePickerTest {
         NodePicker.Pick early = pickOf(picker, 1);
         timer.run(TICK);
         eject(picker, 1);
-        early.answered();
+        early.responded();
         assertThat(node(picker, 1).health(timer.getAsLong())).isEqualTo(Health.EJECTED);
     }
 
@@ -251,7 +251,7 @@ class NodePickerTest {
         for (int i = 0; i < 200; i++) {
             NodePicker.Pick pick = pick(picker);
             timer.run(Duration.ofMillis(100));
-            pick.silent();
+            pick.timedOut();
         }
         long now = timer.getAsLong();
         assertThat(picker.nodes().stream().filter(known -> known.health(now) != Health.FINE))
@@ -263,7 +263,7 @@ class NodePickerTest {
         NodePicker picker = picker(10, 3);
         NodePicker.Pick pick = pick(picker);
         timer.run(Duration.ofSeconds(1));
-        pick.silent();
+        pick.timedOut();
         assertThat(picker.ejections()).isZero();
     }
 
@@ -277,7 +277,7 @@ class NodePickerTest {
         for (int i = 0; i < 30; i++) {
             NodePicker.Pick pick = pick(picker);
             counts.merge(pick.node().address(), 1, Integer::sum);
-            pick.gone();
+            pick.unavailable();
         }
         assertThat(counts.values()).containsExactly(10, 10, 10);
     }
@@ -303,7 +303,7 @@ class NodePickerTest {
         assertThat(picker.pick(List.of(mine), Optional.of(mine)).known()).isNotSameAs(mine);
         NodePicker.Pick failing = picker.pick(List.of(), Optional.of(mine));
         timer.run(TICK);
-        failing.gone();
+        failing.unavailable();
         assertThat(picker.pick(List.of(), Optional.of(mine)).known()).isNotSameAs(mine);
     }
 
@@ -326,7 +326,7 @@ class NodePickerTest {
         NodePicker.Pick pending = pickOf(picker, 2);
         picker.set(addresses(3));
         assertThat(made(2).down).isFalse();
-        pending.answered();
+        pending.responded();
         assertThat(made(2).down).isTrue();
         assertThat(made(1).down).isFalse();
     }

@@ -90,7 +90,7 @@ record ProofNode(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public SemanticNode meaning() {
+    public SemanticNode semantics() {
         throw new UnsupportedOperationException();
     }
 }

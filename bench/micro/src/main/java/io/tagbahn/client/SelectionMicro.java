@@ -66,7 +66,7 @@ public class SelectionMicro {
     @Benchmark
     public Object pickNode() {
         NodePicker.Pick picked = picker.pick(List.of(), Optional.empty());
-        picked.answered();
+        picked.responded();
         return picked;
     }
 

@@ -14,8 +14,8 @@ final class Bulkhead {
     private int free; // guarded by this
     private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>(); // guarded by this
 
-    Bulkhead(int places, int waitingMax) {
-        this.free = places;
+    Bulkhead(int slots, int waitingMax) {
+        this.free = slots;
         this.waitingMax = waitingMax;
     }
 
@@ -28,14 +28,14 @@ final class Bulkhead {
         if (waiting.size() >= waitingMax) {
             return Optional.empty();
         }
-        CompletableFuture<Void> place = new CompletableFuture<>();
-        waiting.add(place);
-        return Optional.of(place);
+        CompletableFuture<Void> slot = new CompletableFuture<>();
+        waiting.add(slot);
+        return Optional.of(slot);
     }
 
     /** Stops waiting. Returns false if the slot was already granted; it must then be released. */
-    synchronized boolean abandon(CompletableFuture<Void> place) {
-        return waiting.removeIf(each -> each == place);
+    synchronized boolean abandon(CompletableFuture<Void> slot) {
+        return waiting.removeIf(each -> each == slot);
     }
 
     /** Releases a slot, handing it to the next waiter if there is one. */
@@ -60,7 +60,7 @@ final class Bulkhead {
             waiting.clear();
             free -= all.size();
         }
-        all.forEach(place -> place.complete(null));
+        all.forEach(slot -> slot.complete(null));
     }
 
     synchronized int free() {

@@ -40,19 +40,19 @@ public final class Caller implements AutoCloseable {
 
     private static final Duration SWEEP = Duration.ofSeconds(1);
 
-    private final CallerContext parts;
+    private final CallerContext context;
     private final HostFeed feed;
     private final Runnable end;
     private volatile boolean closed;
 
-    private Caller(PartsOfThis made, HostFeed feed, Runnable end) {
-        this.parts = made.with(() -> closed);
+    private Caller(ContextFactory made, HostFeed feed, Runnable end) {
+        this.context = made.with(() -> closed);
         this.feed = feed;
         this.end = end;
     }
 
     /** Builds the context once the caller can supply its closed flag. */
-    private interface PartsOfThis {
+    private interface ContextFactory {
         CallerContext with(BooleanSupplier isClosed);
     }
 
@@ -145,23 +145,24 @@ public final class Caller implements AutoCloseable {
         @Override
         public void listed(Collection<Instance> instances, boolean complete) {
             if (!closed) {
-                parts.roster().listed(instances, complete);
+                context.roster().listed(instances, complete);
             }
         }
 
         @Override
-        public void unheard(RegistryException why) {
+        public void unavailable(RegistryException why) {
             if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
-                parts.roster().outage();
+                context.roster().outage();
             }
         }
     }
 
     private void sweepLater() {
-        Duration pause = parts.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
-        parts.timer().after(pause, () -> {
+        Duration pause =
+                context.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
+        context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
-                parts.roster().sweep();
+                context.roster().sweep();
                 sweepLater();
             }
         });
@@ -179,7 +180,7 @@ public final class Caller implements AutoCloseable {
      *     ({@link FailureKind#ANSWERED}) or a bug in the application
      */
     public <T> T call(Idempotency idempotency, HostCall<T> call) {
-        return call(parts.config().timeout(), idempotency, call);
+        return call(context.config().timeout(), idempotency, call);
     }
 
     /** Makes a blocking call with its own timeout, typically what is left of an incoming request's deadline. */
@@ -187,20 +188,20 @@ public final class Caller implements AutoCloseable {
         Objects.requireNonNull(call, "call");
         CallingThread thread = new CallingThread();
         GuardedCall<T> guarded = new GuardedCall<>(
-                parts, idempotency, timeout, host -> CompletableFuture.completedFuture(call.on(host)), thread, true);
-        CompletableFuture<T> answer = guarded.start();
+                context, idempotency, timeout, host -> CompletableFuture.completedFuture(call.on(host)), thread, true);
+        CompletableFuture<T> result = guarded.start();
         try {
-            thread.runUntil(answer);
+            thread.runUntil(result);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw guarded.interrupted(e);
         }
-        return result(answer);
+        return result(result);
     }
 
-    private static <T> T result(CompletableFuture<T> answer) {
+    private static <T> T result(CompletableFuture<T> result) {
         try {
-            return answer.get();
+            return result.get();
         } catch (ExecutionException e) {
             throw unchecked(e.getCause());
         } catch (InterruptedException e) {
@@ -224,25 +225,25 @@ public final class Caller implements AutoCloseable {
      *     it fails with the exceptions that {@link #call} throws
      */
     public <T> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
-        return callAsync(parts.config().timeout(), idempotency, call);
+        return callAsync(context.config().timeout(), idempotency, call);
     }
 
     /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T> CompletionStage<T> callAsync(Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
-        return new GuardedCall<>(parts, idempotency, timeout, call, parts.timer(), false).start();
+        return new GuardedCall<>(context, idempotency, timeout, call, context.timer(), false).start();
     }
 
     // ------------------------------------------------------------ monitoring
 
     /** Returns a snapshot of this caller's counters. */
     public CallCounters counters() {
-        return parts.tally().counters();
+        return context.counters().snapshot();
     }
 
     /** Returns a snapshot of the known hosts and their state. */
     public List<HostView> hosts() {
-        return parts.roster().views();
+        return context.roster().views();
     }
 
     /** Stops watching and makes no further attempts. Attempts in flight run to completion. Idempotent. */
@@ -253,12 +254,12 @@ public final class Caller implements AutoCloseable {
         }
         closed = true;
         feed.close();
-        parts.bulkhead().ifPresent(Bulkhead::admitAll);
+        context.bulkhead().ifPresent(Bulkhead::admitAll);
         end.run();
     }
 
     @Override
     public String toString() {
-        return "Caller[" + parts.target() + "]";
+        return "Caller[" + context.target() + "]";
     }
 }

@@ -22,14 +22,14 @@ record CallerContext(
         CallTarget target,
         CallerConfig config,
         HostRoster roster,
-        HostPicker choice,
+        HostPicker picker,
         Optional<Bulkhead> bulkhead,
         Duration waitMax,
         Optional<AdaptiveThrottle> throttle,
         RetryBudget budget,
         Backoff backoff,
         Function<Throwable, FailureKind> kinds,
-        CallerCounters tally,
+        CallerCounters counters,
         Scheduler timer,
         LongSupplier nanos,
         RandomGenerator random,
@@ -44,13 +44,13 @@ record CallerContext(
             LongSupplier nanos,
             RandomGenerator random,
             BooleanSupplier isClosed) {
-        CallerCounters tally = new CallerCounters(listener);
+        CallerCounters counters = new CallerCounters(listener);
         RetryConfig retry = config.retry();
         int perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
         return new CallerContext(
                 target,
                 config,
-                new HostRoster(config, nanos, tally),
+                new HostRoster(config, nanos, counters),
                 new HostPicker(config.spread(), perHostMax, nanos, random),
                 config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax())),
                 config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),
@@ -58,7 +58,7 @@ record CallerContext(
                 new RetryBudget(retry.budgetShare(), retry.budgetPerSecond(), Duration.ofSeconds(10), nanos),
                 new Backoff(retry.backoffMin(), retry.backoffMax()),
                 kinds,
-                tally,
+                counters,
                 timer,
                 nanos,
                 random,

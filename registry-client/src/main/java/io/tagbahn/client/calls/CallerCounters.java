@@ -55,7 +55,7 @@ final class CallerCounters {
         byDistance.get(distance).increment();
     }
 
-    void tell(CallEvent event) {
+    void publish(CallEvent event) {
         try {
             listener.on(event);
         } catch (RuntimeException | Error e) {
@@ -64,7 +64,7 @@ final class CallerCounters {
         }
     }
 
-    CallCounters counters() {
+    CallCounters snapshot() {
         return new CallCounters(
                 sum(Count.CALLS),
                 sum(Count.ANSWERED),

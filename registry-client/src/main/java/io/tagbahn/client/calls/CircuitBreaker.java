@@ -36,7 +36,7 @@ final class CircuitBreaker {
 
     private static final int CALLS = 0;
     private static final int FAILURES = 1;
-    private static final int PLACE_BITS = 5;
+    private static final int SLOT_BITS = 5;
 
     private final BreakerConfig config;
     private final LongSupplier nanos;
@@ -50,7 +50,7 @@ final class CircuitBreaker {
     private final AtomicLong epoch = new AtomicLong();
 
     /** While half open: whether a probe slot is free, and when the next occupied slot times out. */
-    private volatile boolean placeFree;
+    private volatile boolean slotFree;
 
     private volatile long nextLapseNanos;
 
@@ -81,7 +81,7 @@ final class CircuitBreaker {
         return switch (state) {
             case CLOSED -> true;
             case OPEN -> nowNanos - openedAtNanos >= openForNanos;
-            case HALF_OPEN -> placeFree || nowNanos - nextLapseNanos >= 0;
+            case HALF_OPEN -> slotFree || nowNanos - nextLapseNanos >= 0;
         };
     }
 
@@ -89,7 +89,7 @@ final class CircuitBreaker {
     long acquire() {
         long epochNow = epoch.get(); // read before the state: a change in between voids the permit
         if (state == State.CLOSED) {
-            return epochNow << PLACE_BITS;
+            return epochNow << SLOT_BITS;
         }
         return acquire(openForNanos);
     }
@@ -103,7 +103,7 @@ final class CircuitBreaker {
     private synchronized long acquire(long openNanos) {
         long now = nanos.getAsLong();
         if (state == State.OPEN && now - openedAtNanos >= openNanos) {
-            become(State.HALF_OPEN);
+            transitionTo(State.HALF_OPEN);
         }
         return switch (state) {
             case CLOSED -> permit(0);
@@ -118,12 +118,12 @@ final class CircuitBreaker {
     }
 
     private long probe(long now) {
-        for (int place = 0; place < probesAtOnce(); place++) {
-            if (!granted[place] || now - grantedAtNanos[place] >= probeTimeoutNanos) {
-                granted[place] = true;
-                grantedAtNanos[place] = now;
-                notePlaces();
-                return permit(place + 1);
+        for (int slot = 0; slot < probesAtOnce(); slot++) {
+            if (!granted[slot] || now - grantedAtNanos[slot] >= probeTimeoutNanos) {
+                granted[slot] = true;
+                grantedAtNanos[slot] = now;
+                updateSlots();
+                return permit(slot + 1);
             }
         }
         return REFUSED;
@@ -138,7 +138,7 @@ final class CircuitBreaker {
             probesSucceeded++;
             free(permit);
             if (probesSucceeded >= config.probes()) {
-                become(State.CLOSED);
+                transitionTo(State.CLOSED);
             }
             return;
         }
@@ -154,24 +154,24 @@ final class CircuitBreaker {
     /**
      * Records that the host failed.
      *
-     * @param spared calls diverted from the host that would have failed too
+     * @param diverted calls diverted from the host that would have failed too
      */
-    synchronized void failed(long permit, int spared) {
+    synchronized void failed(long permit, int diverted) {
         if (isVoid(permit)) {
             return;
         }
         if (state == State.HALF_OPEN) {
-            become(State.OPEN);
+            transitionTo(State.OPEN);
             return;
         }
         long now = nanos.getAsLong();
         counts.add(CALLS, now);
         counts.add(FAILURES, now);
-        failuresInRow += 1 + spared;
+        failuresInRow += 1 + diverted;
         long calls = counts.sum(CALLS, now);
         if (failuresInRow >= config.failuresInRow()
                 || (calls >= config.callsMin() && counts.sum(FAILURES, now) >= calls * config.failureShare())) {
-            become(State.OPEN);
+            transitionTo(State.OPEN);
         }
     }
 
@@ -182,7 +182,7 @@ final class CircuitBreaker {
         }
     }
 
-    private void become(State next) {
+    private void transitionTo(State next) {
         State before = state;
         epoch.incrementAndGet();
         failuresInRow = 0;
@@ -190,38 +190,38 @@ final class CircuitBreaker {
         Arrays.fill(granted, false);
         long now = nanos.getAsLong();
         counts = new SlidingCounts(2, config.window(), now);
-        notePlaces();
+        updateSlots();
         openedAtNanos = now;
         state = next;
         listener.changed(before, next);
     }
 
-    private void notePlaces() {
+    private void updateSlots() {
         boolean free = false;
         long lapse = Long.MAX_VALUE;
         long now = nanos.getAsLong();
-        for (int place = 0; place < probesAtOnce(); place++) {
-            free |= !granted[place];
-            lapse = Math.min(lapse, grantedAtNanos[place] + probeTimeoutNanos - now);
+        for (int slot = 0; slot < probesAtOnce(); slot++) {
+            free |= !granted[slot];
+            lapse = Math.min(lapse, grantedAtNanos[slot] + probeTimeoutNanos - now);
         }
         nextLapseNanos = now + lapse;
-        placeFree = free;
+        slotFree = free;
     }
 
     /** Frees a probe slot. If the slot had timed out and been reassigned, this admits at most one extra probe. */
     private void free(long permit) {
-        int place = (int) (permit & ((1 << PLACE_BITS) - 1)) - 1;
-        if (place >= 0) {
-            granted[place] = false;
-            notePlaces();
+        int slot = (int) (permit & ((1 << SLOT_BITS) - 1)) - 1;
+        if (slot >= 0) {
+            granted[slot] = false;
+            updateSlots();
         }
     }
 
-    private long permit(int place) {
-        return epoch.get() << PLACE_BITS | place;
+    private long permit(int slot) {
+        return epoch.get() << SLOT_BITS | slot;
     }
 
     private boolean isVoid(long permit) {
-        return permit >> PLACE_BITS != epoch.get() || state == State.OPEN;
+        return permit >> SLOT_BITS != epoch.get() || state == State.OPEN;
     }
 }

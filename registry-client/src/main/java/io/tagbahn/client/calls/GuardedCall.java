@@ -2,7 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.calls.CallerCounters.Count;
-import io.tagbahn.client.calls.TrackedHost.FailureOrAnswer;
+import io.tagbahn.client.calls.TrackedHost.Outcome;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
@@ -34,15 +34,15 @@ final class GuardedCall<T> {
 
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
-    private final CallerContext parts;
+    private final CallerContext context;
     private final Idempotency idempotency;
     private final AsyncHostCall<T> function;
-    private final Executor goingOn;
+    private final Executor executor;
     private final boolean blocking;
     private final long deadlineNanos;
     private final Duration timeout;
-    private final CompletableFuture<T> answer = new CompletableFuture<>();
-    private final CompletionStage<T> end = answer;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final CompletionStage<T> end = result;
     private final List<TrackedHost> tried = new ArrayList<>(2);
 
     private volatile @Nullable Attempt attempt;
@@ -52,60 +52,60 @@ final class GuardedCall<T> {
     private int made;
 
     /**
-     * @param goingOn runs the steps that follow a wait, and all retries
+     * @param executor runs the steps that follow a wait, and all retries
      * @param blocking whether the function blocks, in which case its attempts cannot be cancelled
      */
     GuardedCall(
-            CallerContext parts,
+            CallerContext context,
             Idempotency idempotency,
             Duration timeout,
             AsyncHostCall<T> function,
-            Executor goingOn,
+            Executor executor,
             boolean blocking) {
-        this.parts = parts;
+        this.context = context;
         this.idempotency = idempotency;
         this.function = function;
-        this.goingOn = goingOn;
+        this.executor = executor;
         this.blocking = blocking;
         this.timeout = timeout;
-        this.deadlineNanos = parts.nanos().getAsLong() + timeout.toNanos();
+        this.deadlineNanos = context.nanos().getAsLong() + timeout.toNanos();
     }
 
     CompletableFuture<T> start() {
-        CallerCounters tally = parts.tally();
-        tally.count(Count.CALLS);
+        CallerCounters counters = context.counters();
+        counters.count(Count.CALLS);
         end.whenComplete((value, error) -> ended(error));
-        if (parts.isClosed().getAsBoolean()) {
+        if (context.isClosed().getAsBoolean()) {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
         } else if (timeout.isNegative() || timeout.isZero()) {
-            answer.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
-        } else if (parts.throttle().isPresent() && !parts.throttle().get().admits()) {
+            result.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
+        } else if (context.throttle().isPresent() && !context.throttle().get().admits()) {
             reject(
                     CallRejected.Reason.THROTTLE,
-                    "call throttled: the hosts of " + parts.target() + " are rejecting most calls");
+                    "call throttled: the hosts of " + context.target() + " are rejecting most calls");
         } else {
-            parts.budget().called();
+            context.budget().called();
             enter();
         }
-        return answer;
+        return result;
     }
 
     // ------------------------------------------------------------ bulkhead
 
     private void enter() {
-        if (parts.bulkhead().isEmpty()) {
+        if (context.bulkhead().isEmpty()) {
             awaitHosts();
             return;
         }
-        Bulkhead bulkhead = parts.bulkhead().get();
-        Optional<CompletableFuture<Void>> place = bulkhead.enter();
-        if (place.isEmpty()) {
+        Bulkhead bulkhead = context.bulkhead().get();
+        Optional<CompletableFuture<Void>> slot = bulkhead.enter();
+        if (slot.isEmpty()) {
             reject(
                     CallRejected.Reason.BULKHEAD,
-                    "too many calls to " + parts.target() + " are waiting; the bulkhead queue is full");
+                    "too many calls to " + context.target() + " are waiting; the bulkhead queue is full");
             return;
         }
-        CompletableFuture<Void> given = place.get();
+        CompletableFuture<Void> given = slot.get();
         end.whenComplete((value, error) -> {
             if (!bulkhead.abandon(given)) {
                 bulkhead.leave();
@@ -115,12 +115,12 @@ final class GuardedCall<T> {
             awaitHosts();
             return;
         }
-        Duration wait = shorter(parts.waitMax(), left());
-        Scheduler.Scheduled over = parts.timer().after(wait, () -> {
+        Duration wait = shorter(context.waitMax(), left());
+        Scheduler.Scheduled over = context.timer().after(wait, () -> {
             if (!given.isDone()) {
                 reject(
                         CallRejected.Reason.BULKHEAD,
-                        "too many calls to " + parts.target() + " are in flight; no bulkhead slot within "
+                        "too many calls to " + context.target() + " are in flight; no bulkhead slot within "
                                 + wait.toMillis() + " ms");
             }
         });
@@ -130,52 +130,52 @@ final class GuardedCall<T> {
                     over.cancel();
                     awaitHosts();
                 },
-                goingOn);
+                executor);
     }
 
     // ------------------------------------------------------------ host selection
 
     private void awaitHosts() {
-        if (parts.roster().hosts().known()) {
+        if (context.roster().hosts().known()) {
             next();
             return;
         }
-        Scheduler.Scheduled over = parts.timer()
+        Scheduler.Scheduled over = context.timer()
                 .after(
                         left(),
-                        () -> answer.completeExceptionally(
-                                new NoHosts("the registry has not returned the hosts of " + parts.target() + " yet")));
-        CompletionStage<HostSet> first = parts.roster().first();
+                        () -> result.completeExceptionally(new NoHosts(
+                                "the registry has not returned the hosts of " + context.target() + " yet")));
+        CompletionStage<HostSet> first = context.roster().first();
         first.thenRunAsync(
                 () -> {
                     over.cancel();
                     next();
                 },
-                goingOn);
+                executor);
     }
 
     private void next() {
-        if (answer.isDone()) {
+        if (result.isDone()) {
             return;
         }
-        if (parts.isClosed().getAsBoolean()) {
+        if (context.isClosed().getAsBoolean()) {
             refuse(CallRejected.Reason.CLOSED, "the caller is closed");
             return;
         }
         if (left().isZero()) {
-            fail(new DeadlineExceeded("deadline exceeded before the call was sent to a host of " + parts.target()));
+            fail(new DeadlineExceeded("deadline exceeded before the call was sent to a host of " + context.target()));
             return;
         }
-        HostSet hosts = parts.roster().hosts();
+        HostSet hosts = context.roster().hosts();
         if (hosts.all().size() == 0) {
-            fail(new NoHosts("no host of " + parts.target() + " is available"));
+            fail(new NoHosts("no host of " + context.target() + " is available"));
             return;
         }
-        Optional<HostPicker.Chosen> chosen = parts.choice().choose(hosts, tried);
+        Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried);
         if (chosen.isEmpty()) {
             refuse(
                     CallRejected.Reason.BREAKER,
-                    "all hosts of " + parts.target() + " are failing or at their concurrency limit");
+                    "all hosts of " + context.target() + " are failing or at their concurrency limit");
             return;
         }
         attempt(chosen.get());
@@ -186,11 +186,11 @@ final class GuardedCall<T> {
     private void attempt(HostPicker.Chosen chosen) {
         TrackedHost host = chosen.host();
         tried.add(host);
-        Duration share = share();
+        Duration share = attemptTimeout();
         int number = made++;
-        parts.tally().attempt(host.distance());
+        context.counters().attempt(host.distance());
         if (number > 0) {
-            parts.tally().count(Count.RETRIES);
+            context.counters().count(Count.RETRIES);
         }
         Attempt now = new Attempt(chosen, share);
         attempt = now;
@@ -200,9 +200,9 @@ final class GuardedCall<T> {
     /**
      * Returns the next attempt's timeout: the remaining time, capped by {@code attemptTimeout} unless it is the last.
      */
-    private Duration share() {
-        boolean last = made + 1 >= parts.config().retry().attemptsMax();
-        return parts.config()
+    private Duration attemptTimeout() {
+        boolean last = made + 1 >= context.config().retry().attemptsMax();
+        return context.config()
                 .attemptTimeout()
                 .filter(each -> !last)
                 .map(each -> shorter(each, left()))
@@ -213,7 +213,7 @@ final class GuardedCall<T> {
     private final class Attempt {
         private final HostPicker.Chosen chosen;
         private final Duration share;
-        private final long sentNanos = parts.nanos().getAsLong();
+        private final long sentNanos = context.nanos().getAsLong();
         private final AtomicBoolean settled = new AtomicBoolean();
         private volatile @Nullable CompletionStage<T> stage;
 
@@ -234,12 +234,12 @@ final class GuardedCall<T> {
                 failed(e);
                 return;
             } catch (Error e) {
-                settle(FailureOrAnswer.NOTHING, false);
-                answer.completeExceptionally(e);
+                settle(Outcome.NOTHING, false);
+                result.completeExceptionally(e);
                 throw e;
             }
             stage = made;
-            Scheduler.Scheduled over = blocking ? () -> {} : parts.timer().after(share, this::timedOut);
+            Scheduler.Scheduled over = blocking ? () -> {} : context.timer().after(share, this::timedOut);
             made.whenComplete((value, error) -> {
                 over.cancel();
                 if (error == null) {
@@ -248,14 +248,14 @@ final class GuardedCall<T> {
                     failed(error);
                 }
             });
-            if (answer.isDone()) {
+            if (result.isDone()) {
                 giveUp(); // the application cancelled while the function was running
             }
         }
 
         private void succeeded(T value) {
-            if (settle(FailureOrAnswer.ANSWER, false)) {
-                answer.complete(value);
+            if (settle(Outcome.ANSWER, false)) {
+                result.complete(value);
             }
         }
 
@@ -272,24 +272,24 @@ final class GuardedCall<T> {
             try {
                 under.toCompletableFuture().cancel(true);
             } catch (RuntimeException e) {
-                log.debug("cannot cancel a call to {}", parts.target(), e); // stages need not support cancellation
+                log.debug("cannot cancel a call to {}", context.target(), e); // stages need not support cancellation
             }
         }
 
         private void failed(Throwable error) {
             Throwable cause = Futures.cause(error);
-            boolean isOver = parts.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
-            FailureKind said = kind(cause);
+            boolean isOver = context.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
+            FailureKind classified = kind(cause);
             // A host also signals STOP if it got to an attempt after its deadline. Another host may still be in time.
-            boolean dropped = isOver && said == FailureKind.ANSWERED && cause instanceof Overloaded;
-            FailureKind kind = dropped ? FailureKind.REJECTED : said;
+            boolean dropped = isOver && classified == FailureKind.ANSWERED && cause instanceof Overloaded;
+            FailureKind kind = dropped ? FailureKind.REJECTED : classified;
             boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
             boolean first = settle(
                     switch (kind) {
-                        case NOT_SENT, HOST_FAILED -> FailureOrAnswer.HOST_FAILURE;
-                        case REJECTED -> FailureOrAnswer.REJECTION;
-                        case ANSWERED -> FailureOrAnswer.ANSWER;
-                        case CALLER_FAILED -> FailureOrAnswer.NOTHING;
+                        case NOT_SENT, HOST_FAILED -> Outcome.HOST_FAILURE;
+                        case REJECTED -> Outcome.REJECTION;
+                        case ANSWERED -> Outcome.ANSWER;
+                        case CALLER_FAILED -> Outcome.NOTHING;
                     },
                     timedOut);
             if (!first) {
@@ -297,28 +297,28 @@ final class GuardedCall<T> {
             }
             if (kind == FailureKind.REJECTED) {
                 retryAfter(cause)
-                        .ifPresent(
-                                each -> chosen.host().rest(each, parts.nanos().getAsLong()));
+                        .ifPresent(each ->
+                                chosen.host().pauseFor(each, context.nanos().getAsLong()));
             }
             lastError = cause;
             lastKind = kind;
             outcomeUnknown |= kind == FailureKind.HOST_FAILED;
-            again(chosen.host(), kind, cause);
+            retryOrFail(chosen.host(), kind, cause);
         }
 
         /** Cancels the attempt because its result is no longer needed. */
         void giveUp() {
-            if (settle(FailureOrAnswer.NOTHING, false)) {
+            if (settle(Outcome.NOTHING, false)) {
                 cancel();
             }
         }
 
-        private boolean settle(FailureOrAnswer outcome, boolean timedOut) {
+        private boolean settle(Outcome outcome, boolean timedOut) {
             if (!settled.compareAndSet(false, true)) {
                 return false;
             }
             chosen.host()
-                    .settle(chosen.permit(), outcome, sentNanos, parts.nanos().getAsLong(), timedOut);
+                    .settle(chosen.permit(), outcome, sentNanos, context.nanos().getAsLong(), timedOut);
             return true;
         }
     }
@@ -326,9 +326,9 @@ final class GuardedCall<T> {
     /** Applies the application's classifier, falling back to the default because the attempt must be settled. */
     private FailureKind kind(Throwable cause) {
         try {
-            return Objects.requireNonNull(parts.kinds().apply(cause), "the failure classifier returned null");
+            return Objects.requireNonNull(context.kinds().apply(cause), "the failure classifier returned null");
         } catch (RuntimeException | Error e) {
-            log.warn("cannot classify a failure of a call to {}", parts.target(), e);
+            log.warn("cannot classify a failure of a call to {}", context.target(), e);
             return FailureKind.of(cause);
         }
     }
@@ -342,45 +342,46 @@ final class GuardedCall<T> {
 
     // ------------------------------------------------------------ retries
 
-    private void again(TrackedHost host, FailureKind kind, Throwable cause) {
-        RetryConfig retry = parts.config().retry();
+    private void retryOrFail(TrackedHost host, FailureKind kind, Throwable cause) {
+        RetryConfig retry = context.config().retry();
         if (!kind.mayGoElsewhere(idempotency)
                 || made >= retry.attemptsMax()
-                || parts.isClosed().getAsBoolean()) {
-            answer.completeExceptionally(last(kind, cause));
+                || context.isClosed().getAsBoolean()) {
+            result.completeExceptionally(last(kind, cause));
             return;
         }
-        boolean elsewhere = tried.size() < parts.roster().hosts().all().size();
+        boolean elsewhere = tried.size() < context.roster().hosts().all().size();
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
-                : parts.backoff().pause(made - 1, parts.random());
+                : context.backoff().pause(made - 1, context.random());
         if (left().compareTo(pause) <= 0) {
-            answer.completeExceptionally(last(kind, cause));
+            result.completeExceptionally(last(kind, cause));
             return;
         }
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
         boolean crowded = kind == FailureKind.REJECTED
-                && parts.throttle().map(each -> each.refusedShare() > 0).orElse(true);
-        boolean granted =
-                crowded ? parts.budget().tryRetryWithinShare() : parts.budget().tryRetry();
+                && context.throttle().map(each -> each.refusedShare() > 0).orElse(true);
+        boolean granted = crowded
+                ? context.budget().tryRetryWithinShare()
+                : context.budget().tryRetry();
         if (!granted) {
-            parts.tally().count(Count.BUDGET_SPENT);
-            parts.tally().tell(new CallEvent.BudgetSpent(kind));
-            answer.completeExceptionally(last(kind, cause));
+            context.counters().count(Count.BUDGET_SPENT);
+            context.counters().publish(new CallEvent.BudgetSpent(kind));
+            result.completeExceptionally(last(kind, cause));
             return;
         }
-        parts.tally().tell(new CallEvent.Retried(host.instance(), kind, made));
+        context.counters().publish(new CallEvent.Retried(host.instance(), kind, made));
         if (pause.isZero()) {
-            goingOn.execute(this::next);
+            executor.execute(this::next);
         } else {
-            parts.timer().after(pause, () -> goingOn.execute(this::next));
+            context.timer().after(pause, () -> executor.execute(this::next));
         }
     }
 
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */
     private void fail(CallFailure withoutAttempts) {
         Throwable error = lastError;
-        answer.completeExceptionally(error == null ? withoutAttempts : last(lastKind, error));
+        result.completeExceptionally(error == null ? withoutAttempts : last(lastKind, error));
     }
 
     private Throwable last(FailureKind kind, Throwable cause) {
@@ -390,7 +391,7 @@ final class GuardedCall<T> {
             }
             case CALLER_FAILED -> {
                 if (outcomeUnknown || cause instanceof InterruptedException || cause instanceof CancellationException) {
-                    return new CallOutcomeUnknown("call to " + parts.target() + " was abandoned: " + cause, cause);
+                    return new CallOutcomeUnknown("call to " + context.target() + " was abandoned: " + cause, cause);
                 }
                 return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
             }
@@ -401,18 +402,18 @@ final class GuardedCall<T> {
     }
 
     private CallFailure lastOfHosts(FailureKind kind, Throwable cause) {
-        String told = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + cause.getMessage();
+        String detail = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + cause.getMessage();
         if (outcomeUnknown) {
-            return new CallOutcomeUnknown("no valid response from " + parts.target() + ' ' + told, cause);
+            return new CallOutcomeUnknown("no valid response from " + context.target() + ' ' + detail, cause);
         }
         if (kind == FailureKind.REJECTED) {
             return cause instanceof HostRejected rejected
                     ? rejected
-                    : new HostRejected(parts.target() + " is overloaded " + told, retryAfter(cause));
+                    : new HostRejected(context.target() + " is overloaded " + detail, retryAfter(cause));
         }
         return cause instanceof NotSent notSent
                 ? notSent
-                : new NotSent(parts.target() + " could not be reached " + told, cause);
+                : new NotSent(context.target() + " could not be reached " + detail, cause);
     }
 
     /**
@@ -424,13 +425,13 @@ final class GuardedCall<T> {
         if (error == null) {
             reject(reason, message);
         } else {
-            answer.completeExceptionally(last(lastKind, error));
+            result.completeExceptionally(last(lastKind, error));
         }
     }
 
     private void reject(CallRejected.Reason reason, String message) {
-        if (answer.completeExceptionally(new CallRejected(reason, message))) {
-            parts.tally().tell(new CallEvent.Rejected(reason));
+        if (result.completeExceptionally(new CallRejected(reason, message))) {
+            context.counters().publish(new CallEvent.Rejected(reason));
         }
     }
 
@@ -439,7 +440,7 @@ final class GuardedCall<T> {
         CallFailure failure = outcomeUnknown
                 ? new CallOutcomeUnknown("interrupted; a host may have executed the call", interruption)
                 : new NotSent("interrupted before the call was sent", interruption);
-        answer.completeExceptionally(failure);
+        result.completeExceptionally(failure);
         return failure;
     }
 
@@ -447,9 +448,9 @@ final class GuardedCall<T> {
         Attempt under = attempt;
         if (under != null) {
             under.giveUp();
-            parts.throttle().ifPresent(each -> learn(each, error));
+            context.throttle().ifPresent(each -> learn(each, error));
         }
-        parts.tally().count(outcome(error));
+        context.counters().count(outcome(error));
     }
 
     /** Updates the throttle per call, not per attempt: a call that another host took counts as accepted. */
@@ -489,7 +490,7 @@ final class GuardedCall<T> {
     }
 
     private Duration left() {
-        return Duration.ofNanos(Math.max(0, deadlineNanos - parts.nanos().getAsLong()));
+        return Duration.ofNanos(Math.max(0, deadlineNanos - context.nanos().getAsLong()));
     }
 
     private static Duration shorter(Duration one, Duration other) {

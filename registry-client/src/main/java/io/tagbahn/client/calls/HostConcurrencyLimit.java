@@ -18,8 +18,8 @@ package io.tagbahn.client.calls;
  */
 final class HostConcurrencyLimit {
 
-    private static final double ROOM_FIRST = 8;
-    private static final double ROOM_MIN = 0.02;
+    private static final double LIMIT_INITIAL = 8;
+    private static final double LIMIT_MIN = 0.02;
     private static final double GROWTH = 0.02;
     /** Growth if the limit has not decreased for a while. */
     private static final double GROWTH_CALM = 0.1;
@@ -34,10 +34,10 @@ final class HostConcurrencyLimit {
 
     private static final int WINDOW_CALLS_MIN = 10;
     private static final long WINDOW_NANOS_MIN = 100_000_000L;
-    private static final long USUAL_NANOS = 15_000_000_000L;
+    private static final long BASELINE_NANOS = 15_000_000_000L;
 
-    private final double roomMost;
-    private volatile double room;
+    private final double limitMax;
+    private volatile double limit;
     private boolean growsFast = true;
     private boolean slow;
     private long shrunkAtNanos;
@@ -46,25 +46,25 @@ final class HostConcurrencyLimit {
     private long windowFromNanos;
     private int windowCalls;
     private double windowSumNanos;
-    private double usualNanos = Double.MAX_VALUE;
-    private double usualBeforeNanos = Double.MAX_VALUE;
-    private long usualFromNanos;
+    private double baselineNanos = Double.MAX_VALUE;
+    private double previousBaselineNanos = Double.MAX_VALUE;
+    private long baselineFromNanos;
 
     HostConcurrencyLimit(int most, long nowNanos) {
-        this.roomMost = most;
-        this.room = Math.min(ROOM_FIRST, most);
+        this.limitMax = most;
+        this.limit = Math.min(LIMIT_INITIAL, most);
         this.windowFromNanos = nowNanos;
-        this.usualFromNanos = nowNanos;
+        this.baselineFromNanos = nowNanos;
     }
 
-    double room() {
-        return room;
+    double limit() {
+        return limit;
     }
 
-    /** @param chance a uniform random number from 0 to 1 */
-    boolean takes(int pending, double chance) {
-        double now = room;
-        return now >= 1 ? pending < (int) now : pending == 0 && chance < now;
+    /** @param sample a uniform random number from 0 to 1 */
+    boolean admits(int pending, double sample) {
+        double now = limit;
+        return now >= 1 ? pending < (int) now : pending == 0 && sample < now;
     }
 
     /**
@@ -73,23 +73,23 @@ final class HostConcurrencyLimit {
      * @param pending calls in flight, including this one
      * @param fartherNanos latency of more distant hosts
      */
-    void answered(int pending, double fartherNanos, long sentNanos, long nowNanos) {
+    void recordResponse(int pending, double fartherNanos, long sentNanos, long nowNanos) {
         note(nowNanos - sentNanos, fartherNanos, sentNanos, nowNanos);
-        double now = room;
+        double now = limit;
         if (slow || pending * 2 < now) {
             return; // an unused limit is no evidence of more capacity
         }
         double growth = nowNanos - shrunkAtNanos < CALM_NANOS ? GROWTH : GROWTH_CALM;
-        room = Math.min(roomMost, now + (growsFast ? 1 : growth * Math.min(1, now)));
+        limit = Math.min(limitMax, now + (growsFast ? 1 : growth * Math.min(1, now)));
     }
 
     /** Raises the limit to at least 1 when the host has recovered. */
     void recovered() {
-        room = Math.max(room, 1);
+        limit = Math.max(limit, 1);
     }
 
     /** Records a rejection or a timeout. */
-    void refused(int pending, long sentNanos, long nowNanos) {
+    void recordOverload(int pending, long sentNanos, long nowNanos) {
         shrink(pending, sentNanos, nowNanos);
     }
 
@@ -100,17 +100,18 @@ final class HostConcurrencyLimit {
             return;
         }
         double mean = windowSumNanos / windowCalls;
-        double most = Math.min(SLOW_TIMES * Math.min(usualNanos, usualBeforeNanos), SLOWER_THAN_FARTHER * fartherNanos);
+        double most = Math.min(
+                SLOW_TIMES * Math.min(baselineNanos, previousBaselineNanos), SLOWER_THAN_FARTHER * fartherNanos);
         slow = mean > most + SLACK_NANOS;
         if (slow) {
-            shrink((int) Math.ceil(room), sentNanos, nowNanos);
+            shrink((int) Math.ceil(limit), sentNanos, nowNanos);
         }
-        if (nowNanos - usualFromNanos >= USUAL_NANOS) {
-            usualBeforeNanos = usualNanos;
-            usualNanos = mean;
-            usualFromNanos = nowNanos;
+        if (nowNanos - baselineFromNanos >= BASELINE_NANOS) {
+            previousBaselineNanos = baselineNanos;
+            baselineNanos = mean;
+            baselineFromNanos = nowNanos;
         } else {
-            usualNanos = Math.min(usualNanos, mean);
+            baselineNanos = Math.min(baselineNanos, mean);
         }
         windowFromNanos = nowNanos;
         windowCalls = 0;
@@ -122,7 +123,7 @@ final class HostConcurrencyLimit {
             return; // sent before the last decrease, which already accounts for it
         }
         double share = growsFast ? SHRINKING_FIRST : SHRINKING;
-        room = Math.max(ROOM_MIN, Math.min(room, Math.max(1, pending)) * share);
+        limit = Math.max(LIMIT_MIN, Math.min(limit, Math.max(1, pending)) * share);
         shrunkAtNanos = nowNanos;
         everShrunk = true;
         growsFast = false;

@@ -15,7 +15,7 @@ interface HostFeed extends AutoCloseable {
         void listed(Collection<Instance> instances, boolean complete);
 
         /** Called when a request to the registry fails. */
-        default void unheard(RegistryException why) {}
+        default void unavailable(RegistryException why) {}
     }
 
     /** Starts the feed. Call it only once. */

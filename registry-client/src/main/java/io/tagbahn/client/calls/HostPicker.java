@@ -29,14 +29,14 @@ final class HostPicker {
     /** A host wins outright if the other's expected latency is this many times higher. */
     private static final double CLEARLY = 2;
 
-    private final boolean byChance;
+    private final boolean pickRandomly;
     private final boolean spillOver;
     private final int perHostMax;
     private final LongSupplier nanos;
     private final RandomGenerator random;
 
     HostPicker(SpreadConfig spread, int perHostMax, LongSupplier nanos, RandomGenerator random) {
-        this.byChance = spread.choice() == SpreadConfig.Choice.RANDOM;
+        this.pickRandomly = spread.choice() == SpreadConfig.Choice.RANDOM;
         this.spillOver = spread.spillOver();
         this.perHostMax = perHostMax;
         this.nanos = nanos;
@@ -69,29 +69,29 @@ final class HostPicker {
         private final HostSet hosts;
         private final List<TrackedHost> tried;
         private final long now;
-        private final double chance;
-        private boolean needsRoom = true;
-        private boolean wary;
-        private boolean again;
+        private final double sample;
+        private boolean needsCapacity = true;
+        private boolean avoidSuspects;
+        private boolean allowTried;
 
-        Query(HostSet hosts, List<TrackedHost> tried, long now, double chance) {
+        Query(HostSet hosts, List<TrackedHost> tried, long now, double sample) {
             this.hosts = hosts;
             this.tried = tried;
             this.now = now;
-            this.chance = chance;
+            this.sample = sample;
         }
 
         @Nullable
         TrackedHost best() {
             // A retry has few attempts left, so it avoids hosts that may not have recovered.
-            wary = !tried.isEmpty() && !byChance;
+            avoidSuspects = !tried.isEmpty() && !pickRandomly;
             TrackedHost best = untried();
-            if (best == null && wary) {
-                wary = false;
+            if (best == null && avoidSuspects) {
+                avoidSuspects = false;
                 best = untried();
             }
             if (best == null && !tried.isEmpty()) {
-                again = true;
+                allowTried = true;
                 best = untried();
             }
             return best;
@@ -106,7 +106,7 @@ final class HostPicker {
             int first = size < 2 ? 0 : random.nextInt(size);
             for (int i = 0; i < size && size > 1; i++) {
                 TrackedHost host = hosts.all().host((first + i) % size);
-                if (!isTried(host) && host.pending() < perHostMax && host.isRested(now)) {
+                if (!isTried(host) && host.pending() < perHostMax && host.isPauseOver(now)) {
                     long permit = host.acquireEarly(now);
                     if (permit != CircuitBreaker.REFUSED) {
                         return Optional.of(new Chosen(host, permit));
@@ -117,11 +117,11 @@ final class HostPicker {
         }
 
         private @Nullable TrackedHost untried() {
-            needsRoom = false;
-            if (byChance) {
+            needsCapacity = false;
+            if (pickRandomly) {
                 return draw(hosts.all(), null, true);
             }
-            needsRoom = spillOver;
+            needsCapacity = spillOver;
             for (HostSet.Tier tier : hosts.tiers()) {
                 TrackedHost best = of(tier);
                 if (best != null) {
@@ -129,7 +129,7 @@ final class HostPicker {
                 }
             }
             // No host has spare capacity: spread the load evenly instead of overloading the nearest.
-            needsRoom = false;
+            needsCapacity = false;
             return spillOver ? of(hosts.all()) : null;
         }
 
@@ -170,11 +170,11 @@ final class HostPicker {
 
         private boolean isEligible(TrackedHost host) {
             int pending = host.pending();
-            return (again || !isTried(host))
+            return (allowTried || !isTried(host))
                     && pending < perHostMax
-                    && host.isOpen(now)
-                    && !(wary && host.isSuspect(now))
-                    && (!needsRoom || host.room().takes(pending, chance));
+                    && host.isAvailable(now)
+                    && !(avoidSuspects && host.isSuspect(now))
+                    && (!needsCapacity || host.limit().admits(pending, sample));
         }
 
         private boolean isTried(TrackedHost host) {
@@ -187,9 +187,9 @@ final class HostPicker {
         }
 
         private TrackedHost better(TrackedHost one, TrackedHost other, long turn) {
-            boolean oneStalls = one.stalls(now);
-            if (oneStalls != other.stalls(now)) {
-                (oneStalls ? one : other).spare();
+            boolean oneStalls = one.isStalled(now);
+            if (oneStalls != other.isStalled(now)) {
+                (oneStalls ? one : other).recordDiverted();
                 return oneStalls ? other : one;
             }
             double oneLatency = one.latencyNanos(now);
@@ -198,10 +198,10 @@ final class HostPicker {
             double oneCost = queue(one) * (known ? oneLatency : 1);
             double otherCost = queue(other) * (known ? otherLatency : 1);
             // A host in slow start is idle, but must still get calls only in its turn.
-            if (oneCost * CLEARLY <= otherCost && !one.isStarting()) {
+            if (oneCost * CLEARLY <= otherCost && !one.inSlowStart()) {
                 return one;
             }
-            if (otherCost * CLEARLY <= oneCost && !other.isStarting()) {
+            if (otherCost * CLEARLY <= oneCost && !other.inSlowStart()) {
                 return other;
             }
             return one.turn(turn, now) - other.turn(turn, now) <= 0 ? one : other;

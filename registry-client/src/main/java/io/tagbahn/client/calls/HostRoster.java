@@ -36,7 +36,7 @@ final class HostRoster {
     private final Locality here;
     private final CallerConfig config;
     private final LongSupplier nanos;
-    private final CallerCounters tally;
+    private final CallerCounters counters;
     private final Optional<OutlierDetector> outliers;
     private final TierLatencies latencies;
     private final List<AtomicLong> turns =
@@ -49,19 +49,19 @@ final class HostRoster {
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
-    private final RecoveryWindow refill;
+    private final RecoveryWindow recovery;
     /** The newest complete list, if it arrived too soon after an outage to remove hosts. */
-    private Optional<List<Instance>> doubted = Optional.empty();
+    private Optional<List<Instance>> deferred = Optional.empty();
 
     /** A recently removed host. */
     private record Gone(TrackedHost host, long atNanos) {}
 
-    HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters tally) {
+    HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters counters) {
         this.here = config.spread().here();
         this.config = config;
         this.nanos = nanos;
-        this.tally = tally;
-        this.refill = new RecoveryWindow(config.spread().keepWhenEmpty());
+        this.counters = counters;
+        this.recovery = new RecoveryWindow(config.spread().keepWhenEmpty());
         this.latencies = new TierLatencies(nanos.getAsLong());
         this.outliers = config.ejection().map(OutlierDetector::new);
     }
@@ -81,18 +81,18 @@ final class HostRoster {
      */
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
-        refill.heard(now);
+        recovery.recordResponse(now);
         if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
-                tally.tell(new CallEvent.HostsKept(tracked.size()));
+                counters.publish(new CallEvent.HostsKept(tracked.size()));
             }
             return;
         }
         emptyAtNanos = Optional.empty();
-        boolean refilling = refill.isUnderWay(now);
-        doubted = complete && refilling ? Optional.of(List.copyOf(instances)) : Optional.empty();
-        replace(instances, complete && !refilling, now);
+        boolean recovering = recovery.isActive(now);
+        deferred = complete && recovering ? Optional.of(List.copyOf(instances)) : Optional.empty();
+        replace(instances, complete && !recovering, now);
     }
 
     /**
@@ -100,13 +100,13 @@ final class HostRoster {
      * So that the first of them does not get all calls, lists remove no hosts for a while.
      */
     synchronized void outage() {
-        refill.unheard(nanos.getAsLong());
+        recovery.recordFailure(nanos.getAsLong());
     }
 
     private void replace(Collection<Instance> instances, boolean complete, long now) {
         Map<InstanceId, TrackedHost> next = new LinkedHashMap<>();
         boolean begun = hosts.known();
-        int came = 0;
+        int added = 0;
         for (Instance instance : instances) {
             if (next.size() == HOSTS_MAX) {
                 log.warn("the registry lists {} hosts; using only the first {}", instances.size(), HOSTS_MAX);
@@ -118,23 +118,23 @@ final class HostRoster {
                 host = before != null && isAt(before.host(), instance)
                         ? before.host()
                         : track(instance, begun && !tracked.isEmpty(), now);
-                came++;
+                added++;
             }
-            host.is(instance, here.distanceTo(instance.locality()));
+            host.update(instance, here.distanceTo(instance.locality()));
             next.put(instance.id(), host);
         }
         int named = next.size();
         if (!complete) {
             tracked.forEach(next::putIfAbsent);
         }
-        int went = tracked.size() - (next.size() - came);
+        int removed = tracked.size() - (next.size() - added);
         remember(next, now);
         tracked = next;
         publish();
-        if (came > 0 || went > 0) {
-            tally.tell(new CallEvent.HostsChanged(next.size(), came, went));
+        if (added > 0 || removed > 0) {
+            counters.publish(new CallEvent.HostsChanged(next.size(), added, removed));
         }
-        log.debug("{} hosts known, {} listed, {} new", next.size(), named, came);
+        log.debug("{} hosts known, {} listed, {} new", next.size(), named, added);
     }
 
     private static boolean isAt(TrackedHost host, Instance instance) {
@@ -151,74 +151,74 @@ final class HostRoster {
     }
 
     private TrackedHost track(Instance instance, boolean late, long now) {
-        int roomMost = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(HOSTS_MAX);
+        int limitMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(HOSTS_MAX);
         Optional<CircuitBreaker> breaker = config.breaker()
                 .map(each -> new CircuitBreaker(each, nanos, (from, to) -> breakerChanged(instance, from, to)));
         TrackedHost host = new TrackedHost(
-                instance, breaker, latencies, roomMost, config.spread().slowStart(), now);
+                instance, breaker, latencies, limitMax, config.spread().slowStart(), now);
         int distance = here.distanceTo(instance.locality());
         host.joinAt(turns.get(distance).get());
         if (late) {
-            host.startSlowly(now); // hosts of the first list need no slow start
+            host.beginSlowStart(now); // hosts of the first list need no slow start
         }
         return host;
     }
 
     private void breakerChanged(Instance instance, CircuitBreaker.State from, CircuitBreaker.State to) {
         if (to == CircuitBreaker.State.OPEN) {
-            tally.count(CallerCounters.Count.BREAKERS_OPENED);
+            counters.count(CallerCounters.Count.BREAKERS_OPENED);
         }
         log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
-        tally.tell(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
+        counters.publish(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
     }
 
     /** Periodic maintenance: removes hosts whose grace period is over, restores ejected hosts and ejects outliers. */
     synchronized void sweep() {
         long now = nanos.getAsLong();
         Duration keep = config.spread().keepWhenEmpty();
-        if (doubted.isPresent() && !refill.isUnderWay(now)) {
-            replace(doubted.get(), true, now);
-            doubted = Optional.empty();
+        if (deferred.isPresent() && !recovery.isActive(now)) {
+            replace(deferred.get(), true, now);
+            deferred = Optional.empty();
         }
-        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !refill.isUnderWay(now)) {
+        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !recovery.isActive(now)) {
             emptyAtNanos = Optional.empty();
             replace(List.of(), true, now);
         }
         if (outliers.isPresent() && config.ejection().isPresent()) {
-            compare(outliers.get(), config.ejection().get(), now);
+            ejectOutliers(outliers.get(), config.ejection().get(), now);
         }
     }
 
-    private void compare(OutlierDetector judge, EjectionConfig ejection, long now) {
+    private void ejectOutliers(OutlierDetector detector, EjectionConfig ejection, long now) {
         boolean changed = false;
         List<TrackedHost> in = new ArrayList<>();
-        List<OutlierDetector.Figures> records = new ArrayList<>();
+        List<OutlierDetector.Stats> records = new ArrayList<>();
         int out = 0;
         for (TrackedHost host : tracked.values()) {
-            if (host.returns(now)) {
-                host.startSlowly(now);
-                tally.tell(new CallEvent.Returned(host.instance()));
+            if (host.restoreIfDue(now)) {
+                host.beginSlowStart(now);
+                counters.publish(new CallEvent.Returned(host.instance()));
                 changed = true;
             }
-            OutlierDetector.Figures did = host.takeRecord();
+            OutlierDetector.Stats stats = host.takeStats();
             if (host.isEjected()) {
                 out++;
             } else {
                 in.add(host);
-                records.add(did);
+                records.add(stats);
             }
         }
-        List<Integer> found = judge.of(records, out);
-        for (int place = 0; place < in.size(); place++) {
-            TrackedHost host = in.get(place);
-            if (found.contains(place)) {
+        List<Integer> found = detector.of(records, out);
+        for (int index = 0; index < in.size(); index++) {
+            TrackedHost host = in.get(index);
+            if (found.contains(index)) {
                 Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
-                tally.count(CallerCounters.Count.EJECTIONS);
-                log.info("ejected {} for {}: {}", host.instance().address(), outFor, records.get(place));
-                tally.tell(new CallEvent.Ejected(host.instance(), outFor));
+                counters.count(CallerCounters.Count.EJECTIONS);
+                log.info("ejected {} for {}: {}", host.instance().address(), outFor, records.get(index));
+                counters.publish(new CallEvent.Ejected(host.instance(), outFor));
                 changed = true;
-            } else if (records.get(place).calls() >= ejection.callsMin()) {
-                host.forgive();
+            } else if (records.get(index).calls() >= ejection.callsMin()) {
+                host.decayEjections();
             }
         }
         if (changed) {

@@ -17,59 +17,59 @@ import java.util.Set;
  *
  * <p>Instances missing from a new list are removed immediately, unless the list is marked incomplete, is empty, or
  * follows an outage (a restarted registry knows only the instances that have registered again). In those cases they are
- * retained for {@link #DOUBT}.
+ * retained for {@link #GRACE_PERIOD}.
  */
 final class InstanceListGuard {
 
     /** One default lease, within which every live instance registers again. */
-    static final Duration DOUBT = Duration.ofSeconds(30);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-    private final RecoveryWindow refill = new RecoveryWindow(DOUBT);
-    private Optional<List<Instance>> shown = Optional.empty();
+    private final RecoveryWindow recovery = new RecoveryWindow(GRACE_PERIOD);
+    private Optional<List<Instance>> current = Optional.empty();
     private List<Instance> newest = List.of();
-    private OptionalLong doubtedUntil = OptionalLong.empty();
+    private OptionalLong graceUntil = OptionalLong.empty();
 
     void listed(Collection<Instance> instances, boolean complete, long nowNanos) {
-        refill.heard(nowNanos);
+        recovery.recordResponse(nowNanos);
         newest = List.copyOf(instances);
-        List<Instance> missing = missing(shown.orElse(List.of()));
-        boolean doubted = !complete || newest.isEmpty() || refill.isUnderWay(nowNanos);
-        if (missing.isEmpty() || !doubted) {
-            doubtedUntil = OptionalLong.empty();
-            shown = Optional.of(newest);
+        List<Instance> missing = missing(current.orElse(List.of()));
+        boolean suspect = !complete || newest.isEmpty() || recovery.isActive(nowNanos);
+        if (missing.isEmpty() || !suspect) {
+            graceUntil = OptionalLong.empty();
+            current = Optional.of(newest);
         } else {
-            if (doubtedUntil.isEmpty()) {
-                doubtedUntil = OptionalLong.of(nowNanos + DOUBT.toNanos());
+            if (graceUntil.isEmpty()) {
+                graceUntil = OptionalLong.of(nowNanos + GRACE_PERIOD.toNanos());
             }
             List<Instance> both = new ArrayList<>(newest);
             both.addAll(missing);
-            shown = Optional.of(List.copyOf(both));
+            current = Optional.of(List.copyOf(both));
             settle(nowNanos);
         }
     }
 
-    void unheard(long nowNanos) {
-        refill.unheard(nowNanos);
+    void unavailable(long nowNanos) {
+        recovery.recordFailure(nowNanos);
     }
 
     /** Returns the effective list, or empty before the first response. */
-    Optional<List<Instance>> believed(long nowNanos) {
+    Optional<List<Instance>> effective(long nowNanos) {
         settle(nowNanos);
-        return shown;
+        return current;
     }
 
     /** Returns the time until retained instances are removed, or empty if none are retained. */
-    Optional<Duration> doubtLeft(long nowNanos) {
+    Optional<Duration> graceLeft(long nowNanos) {
         settle(nowNanos);
-        return doubtedUntil.isPresent()
-                ? Optional.of(Duration.ofNanos(doubtedUntil.getAsLong() - nowNanos))
+        return graceUntil.isPresent()
+                ? Optional.of(Duration.ofNanos(graceUntil.getAsLong() - nowNanos))
                 : Optional.empty();
     }
 
     private void settle(long nowNanos) {
-        if (doubtedUntil.isPresent() && nowNanos - doubtedUntil.getAsLong() >= 0) {
-            doubtedUntil = OptionalLong.empty();
-            shown = Optional.of(newest);
+        if (graceUntil.isPresent() && nowNanos - graceUntil.getAsLong() >= 0) {
+            graceUntil = OptionalLong.empty();
+            current = Optional.of(newest);
         }
     }
 

@@ -45,10 +45,10 @@ public final class InstanceWatch implements AutoCloseable {
     private final BiConsumer<Duration, Runnable> after;
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
-    /** Guards itself, {@link #told} and {@link #waking}. */
-    private final InstanceListGuard heard = new InstanceListGuard();
+    /** Guards itself, {@link #delivered} and {@link #waking}. */
+    private final InstanceListGuard guard = new InstanceListGuard();
 
-    private Optional<List<Instance>> told = Optional.empty();
+    private Optional<List<Instance>> delivered = Optional.empty();
     private boolean waking;
     private volatile boolean closed;
 
@@ -67,35 +67,35 @@ public final class InstanceWatch implements AutoCloseable {
         feed.start(new HostFeed.Sink() {
             @Override
             public void listed(Collection<Instance> instances, boolean complete) {
-                synchronized (heard) {
-                    heard.listed(instances, complete, nanos.getAsLong());
+                synchronized (guard) {
+                    guard.listed(instances, complete, nanos.getAsLong());
                 }
-                tell();
+                notifyListener();
             }
 
             @Override
-            public void unheard(RegistryException why) {
-                synchronized (heard) {
-                    heard.unheard(nanos.getAsLong());
+            public void unavailable(RegistryException why) {
+                synchronized (guard) {
+                    guard.unavailable(nanos.getAsLong());
                 }
                 listener.failed(why);
             }
         });
     }
 
-    private void tell() {
+    private void notifyListener() {
         Optional<List<Instance>> now;
         boolean changed;
-        synchronized (heard) {
+        synchronized (guard) {
             long nowNanos = nanos.getAsLong();
-            now = heard.believed(nowNanos);
-            changed = !now.equals(told);
-            told = now;
-            Optional<Duration> doubtLeft = heard.doubtLeft(nowNanos);
+            now = guard.effective(nowNanos);
+            changed = !now.equals(delivered);
+            delivered = now;
+            Optional<Duration> graceLeft = guard.graceLeft(nowNanos);
             // One scheduled task is enough: a later grace period ends later, and that task schedules the next.
-            if (doubtLeft.isPresent() && !waking) {
+            if (graceLeft.isPresent() && !waking) {
                 waking = true;
-                after.accept(doubtLeft.get(), this::wake);
+                after.accept(graceLeft.get(), this::wake);
             }
         }
         first.complete(now.orElseThrow());
@@ -105,10 +105,10 @@ public final class InstanceWatch implements AutoCloseable {
     }
 
     private void wake() {
-        synchronized (heard) {
+        synchronized (guard) {
             waking = false;
         }
-        tell();
+        notifyListener();
     }
 
     /**
@@ -128,8 +128,8 @@ public final class InstanceWatch implements AutoCloseable {
 
     /** Returns the current live instances without duplicates, or empty before the first list has arrived. */
     public Optional<List<Instance>> instances() {
-        synchronized (heard) {
-            return heard.believed(nanos.getAsLong());
+        synchronized (guard) {
+            return guard.effective(nanos.getAsLong());
         }
     }
 

@@ -26,7 +26,7 @@ final class OutlierDetector {
      * @param distance latencies are compared only at the same distance
      * @param latencyNanos mean response time; 0 if there was no response
      */
-    record Figures(int calls, int failures, int distance, double latencyNanos) {
+    record Stats(int calls, int failures, int distance, double latencyNanos) {
 
         double failureShare() {
             return calls == 0 ? 0 : (double) failures / calls;
@@ -39,7 +39,7 @@ final class OutlierDetector {
      * @param hosts the hosts that are not ejected
      * @param out number of hosts already ejected
      */
-    List<Integer> of(List<Figures> hosts, int out) {
+    List<Integer> of(List<Stats> hosts, int out) {
         int all = hosts.size() + out;
         int most = Math.min(all - 1, Math.max(1, (int) (all * config.shareMax()))) - out;
         if (config.shareMax() == 0 || most <= 0) {
@@ -47,11 +47,11 @@ final class OutlierDetector {
         }
         double usualShare = median(hosts.stream()
                 .filter(host -> host.calls() >= config.callsMin())
-                .mapToDouble(Figures::failureShare)
+                .mapToDouble(Stats::failureShare)
                 .toArray());
         List<Integer> found = new ArrayList<>();
         for (int i = 0; i < hosts.size(); i++) {
-            Figures host = hosts.get(i);
+            Stats host = hosts.get(i);
             if (host.calls() >= config.callsMin()
                     && (host.failureShare() > usualShare + config.failureShareAbove() || isSlow(host, hosts))) {
                 found.add(i);
@@ -62,12 +62,12 @@ final class OutlierDetector {
         return found.subList(0, Math.min(most, found.size()));
     }
 
-    private boolean isSlow(Figures host, List<Figures> hosts) {
+    private boolean isSlow(Stats host, List<Stats> hosts) {
         double[] near = hosts.stream()
                 .filter(other -> other.distance() == host.distance()
                         && other.calls() >= config.callsMin()
                         && other.latencyNanos() > 0)
-                .mapToDouble(Figures::latencyNanos)
+                .mapToDouble(Stats::latencyNanos)
                 .toArray();
         double usual = median(near);
         return near.length >= COMPARED_MIN

@@ -22,7 +22,7 @@ final class RecoveryWindow {
     }
 
     /** Records a failed request to the registry. */
-    void unheard(long nowNanos) {
+    void recordFailure(long nowNanos) {
         firstFailure = OptionalLong.of(firstFailure.orElse(nowNanos));
         lastFailure = nowNanos;
     }
@@ -31,7 +31,7 @@ final class RecoveryWindow {
      * Records a list from the registry. A registry that recovers with no changes sends none, so a list that arrives
      * much later is an ordinary change.
      */
-    void heard(long nowNanos) {
+    void recordResponse(long nowNanos) {
         boolean wasGone = lastFailure - firstFailure.orElse(lastFailure) >= OUTAGE_MIN.toNanos();
         if (wasGone && nowNanos - lastFailure < lengthNanos) {
             end = OptionalLong.of(nowNanos + lengthNanos);
@@ -39,7 +39,7 @@ final class RecoveryWindow {
         firstFailure = OptionalLong.empty();
     }
 
-    boolean isUnderWay(long nowNanos) {
+    boolean isActive(long nowNanos) {
         return nowNanos - end.orElse(nowNanos) < 0;
     }
 }

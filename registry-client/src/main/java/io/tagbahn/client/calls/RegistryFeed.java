@@ -29,8 +29,8 @@ final class RegistryFeed implements HostFeed {
 
     private final RegistryClient registry;
     private final CallTarget target;
-    private final WatchFailureLog refusals = new WatchFailureLog();
-    private volatile boolean told;
+    private final WatchFailureLog failureLog = new WatchFailureLog();
+    private volatile boolean received;
     private @Nullable Watch watch;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
@@ -45,7 +45,7 @@ final class RegistryFeed implements HostFeed {
         } else if (target instanceof CallTarget.Tagged tagged) {
             watch = tags(tagged.tags(), sink);
         } else if (target instanceof CallTarget.Meant meant) {
-            watch = meaning(meant.query(), sink);
+            watch = semantic(meant.query(), sink);
         }
     }
 
@@ -55,7 +55,7 @@ final class RegistryFeed implements HostFeed {
                 listener(sink, RegistryFeed::instances, TagPeers::degraded, () -> registry.tagDiscoverAsync(tags)));
     }
 
-    private Watch meaning(MatchQuery query, Sink sink) {
+    private Watch semantic(MatchQuery query, Sink sink) {
         return registry.watch(
                 query,
                 Optional.empty(),
@@ -75,12 +75,12 @@ final class RegistryFeed implements HostFeed {
             Sink sink,
             Reading<A, Collection<Instance>> instances,
             Reading<A, Boolean> degraded,
-            Supplier<CompletionStage<A>> asking) {
+            Supplier<CompletionStage<A>> fallback) {
         return new WatchListener<>() {
             @Override
             public void changed(A answer) {
-                told = true;
-                refusals.answered();
+                received = true;
+                failureLog.answered();
                 sink.listed(instances.of(answer), !degraded.of(answer));
             }
 
@@ -88,18 +88,18 @@ final class RegistryFeed implements HostFeed {
             public void failed(RegistryException error) {
                 // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
                 if (error instanceof Unauthorized
-                        && refusals.refused(registry.nanos().getAsLong())) {
+                        && failureLog.refused(registry.nanos().getAsLong())) {
                     log.warn("not authorized to watch the hosts of {}: {}", target, error.getMessage());
                 } else {
                     log.debug("cannot watch the hosts of {}: {}", target, error.getMessage());
                 }
-                sink.unheard(error);
-                if (told) {
+                sink.unavailable(error);
+                if (received) {
                     return; // keep the last list
                 }
                 // Fall back on a result in the client's cache, if there is one.
-                asking.get().thenAccept(answer -> {
-                    if (!told) {
+                fallback.get().thenAccept(answer -> {
+                    if (!received) {
                         sink.listed(instances.of(answer), false);
                     }
                 });

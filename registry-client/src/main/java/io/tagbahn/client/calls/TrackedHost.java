@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class TrackedHost {
 
     /** Cap on a host's retry-after delay. The host may be wrong, and it can always ask again. */
-    static final Duration REST_MAX = Duration.ofSeconds(30);
+    static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
     private static final Duration LATENCY_DECAY = Duration.ofSeconds(5);
     /** How far one call advances the turn of a host of weight 1. */
@@ -26,10 +26,10 @@ final class TrackedHost {
     /** Shorter silences may be scheduling jitter and do not count as stalls. */
     private static final double STALLING_NANOS_MIN = 10e6;
 
-    private static final int SPARED_MAX = 10_000;
+    private static final int DIVERTED_MAX = 10_000;
 
     private final Optional<CircuitBreaker> breaker;
-    private final HostConcurrencyLimit room;
+    private final HostConcurrencyLimit limit;
     private final TierLatencies latencies;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
@@ -40,7 +40,7 @@ final class TrackedHost {
     private volatile int distance;
     private volatile long rampFromNanos;
     private volatile PeakEwma latency;
-    private volatile long restUntilNanos;
+    private volatile long pausedUntilNanos;
     private volatile boolean answered;
     private volatile boolean failedLast;
     private volatile boolean ramping;
@@ -50,7 +50,7 @@ final class TrackedHost {
      * Calls diverted because the host was stalled. They count as failures if its pending call times out; otherwise the
      * breaker would never open.
      */
-    private final AtomicInteger spared = new AtomicInteger();
+    private final AtomicInteger diverted = new AtomicInteger();
 
     /** Statistics since the last outlier check. Guarded by this. */
     private int calls;
@@ -68,16 +68,16 @@ final class TrackedHost {
             Instance instance,
             Optional<CircuitBreaker> breaker,
             TierLatencies latencies,
-            int roomMost,
+            int limitMax,
             Duration slowStart,
             long nowNanos) {
         this.instance = instance;
         this.breaker = breaker;
         this.latencies = latencies;
-        this.room = new HostConcurrencyLimit(roomMost, nowNanos);
+        this.limit = new HostConcurrencyLimit(limitMax, nowNanos);
         this.slowStartNanos = slowStart.toNanos();
         this.latency = new PeakEwma(0, nowNanos);
-        this.restUntilNanos = nowNanos;
+        this.pausedUntilNanos = nowNanos;
     }
 
     Instance instance() {
@@ -92,24 +92,24 @@ final class TrackedHost {
         return pending.get();
     }
 
-    HostConcurrencyLimit room() {
-        return room;
+    HostConcurrencyLimit limit() {
+        return limit;
     }
 
     /** Applies the registry's newest data. */
-    void is(Instance now, int nowDistance) {
+    void update(Instance now, int nowDistance) {
         instance = now;
         distance = nowDistance;
     }
 
     /** Begins slow start, which ramps up the host's share of the calls. */
-    void startSlowly(long nowNanos) {
+    void beginSlowStart(long nowNanos) {
         rampFromNanos = nowNanos;
         ramping = slowStartNanos > 0;
     }
 
     /** Returns whether the host is in slow start. */
-    boolean isStarting() {
+    boolean inSlowStart() {
         return ramping;
     }
 
@@ -135,7 +135,7 @@ final class TrackedHost {
      * Returns whether the host has calls in flight and has been silent for much longer than its usual latency. It is
      * probably hung, which further calls would discover only by timing out.
      */
-    boolean stalls(long nowNanos) {
+    boolean isStalled(long nowNanos) {
         if (pending.get() == 0) {
             return false;
         }
@@ -145,12 +145,12 @@ final class TrackedHost {
 
     /** Returns whether the last call failed or the host is stalled, even though its breaker is not open. */
     boolean isSuspect(long nowNanos) {
-        return failedLast || stalls(nowNanos);
+        return failedLast || isStalled(nowNanos);
     }
 
     /** Records that a call was diverted because the host is stalled. */
-    void spare() {
-        spared.updateAndGet(before -> Math.min(SPARED_MAX, before + 1));
+    void recordDiverted() {
+        diverted.updateAndGet(before -> Math.min(DIVERTED_MAX, before + 1));
     }
 
     private boolean isFailing() {
@@ -158,14 +158,14 @@ final class TrackedHost {
     }
 
     /** Returns whether the host may be called: no retry-after delay is active, and its breaker would admit a call. */
-    boolean isOpen(long nowNanos) {
-        return nowNanos - restUntilNanos >= 0
+    boolean isAvailable(long nowNanos) {
+        return nowNanos - pausedUntilNanos >= 0
                 && (breaker.isEmpty() || breaker.get().admits(nowNanos));
     }
 
     /** Returns whether the host's retry-after delay is over. */
-    boolean isRested(long nowNanos) {
-        return nowNanos - restUntilNanos >= 0;
+    boolean isPauseOver(long nowNanos) {
+        return nowNanos - pausedUntilNanos >= 0;
     }
 
     String breakerState() {
@@ -222,7 +222,7 @@ final class TrackedHost {
      *
      * @param timedOut whether the attempt used up its timeout
      */
-    void settle(long permit, FailureOrAnswer outcome, long sentNanos, long nowNanos, boolean timedOut) {
+    void settle(long permit, Outcome outcome, long sentNanos, long nowNanos, boolean timedOut) {
         int under = pending.getAndDecrement();
         boolean recovering = isFailing();
         switch (outcome) {
@@ -230,44 +230,44 @@ final class TrackedHost {
             case HOST_FAILURE -> {
                 // If it was silent throughout, the diverted calls would have failed too.
                 boolean silent = timedOut && quietSinceNanos - sentNanos <= 0;
-                int others = silent ? spared.getAndSet(0) : 0;
+                int others = silent ? diverted.getAndSet(0) : 0;
                 breaker.ifPresent(each -> each.failed(permit, others));
             }
             case REJECTION, NOTHING -> breaker.ifPresent(each -> each.released(permit));
         }
-        if (outcome == FailureOrAnswer.NOTHING) {
+        if (outcome == Outcome.NOTHING) {
             return;
         }
-        failedLast = outcome == FailureOrAnswer.HOST_FAILURE;
+        failedLast = outcome == Outcome.HOST_FAILURE;
         if (!timedOut) {
             quietSinceNanos = nowNanos;
-            spared.set(0);
+            diverted.set(0);
         }
         synchronized (this) {
             calls++;
-            if (outcome == FailureOrAnswer.ANSWER || timedOut) {
+            if (outcome == Outcome.ANSWER || timedOut) {
                 PeakEwma before = recovering || !answered ? new PeakEwma(0, nowNanos) : latency;
                 latency = before.with(nowNanos - sentNanos, nowNanos, LATENCY_DECAY);
                 answered = true;
             }
-            if (recovering && outcome == FailureOrAnswer.ANSWER) {
-                room.recovered();
+            if (recovering && outcome == Outcome.ANSWER) {
+                limit.recovered();
             }
-            if (outcome == FailureOrAnswer.ANSWER) {
+            if (outcome == Outcome.ANSWER) {
                 latencySumNanos += nowNanos - sentNanos;
                 latencies.answered(distance, nowNanos - sentNanos, nowNanos);
-                room.answered(under, latencies.fartherNanos(distance, nowNanos), sentNanos, nowNanos);
-            } else if (outcome == FailureOrAnswer.HOST_FAILURE) {
+                limit.recordResponse(under, latencies.fartherNanos(distance, nowNanos), sentNanos, nowNanos);
+            } else if (outcome == Outcome.HOST_FAILURE) {
                 failures++;
             }
-            if (outcome == FailureOrAnswer.REJECTION || timedOut) {
-                room.refused(under, sentNanos, nowNanos);
+            if (outcome == Outcome.REJECTION || timedOut) {
+                limit.recordOverload(under, sentNanos, nowNanos);
             }
         }
     }
 
     /** What the outcome of an attempt says about the host. */
-    enum FailureOrAnswer {
+    enum Outcome {
         ANSWER,
         HOST_FAILURE,
         REJECTION,
@@ -275,19 +275,19 @@ final class TrackedHost {
     }
 
     /** Pauses calls to the host for the retry-after delay that it requested. */
-    void rest(Duration duration, long nowNanos) {
+    void pauseFor(Duration duration, long nowNanos) {
         if (!duration.isNegative()) {
-            restUntilNanos = nowNanos + (duration.compareTo(REST_MAX) < 0 ? duration : REST_MAX).toNanos();
+            pausedUntilNanos = nowNanos + (duration.compareTo(PAUSE_MAX) < 0 ? duration : PAUSE_MAX).toNanos();
         }
     }
 
     // ------------------------------------------------------------ outlier ejection, used by the roster
 
     /** Returns the statistics since the last call of this method and resets them. */
-    synchronized OutlierDetector.Figures takeRecord() {
+    synchronized OutlierDetector.Stats takeStats() {
         int good = calls - failures;
-        OutlierDetector.Figures taken =
-                new OutlierDetector.Figures(calls, failures, distance, good == 0 ? 0 : (double) latencySumNanos / good);
+        OutlierDetector.Stats taken =
+                new OutlierDetector.Stats(calls, failures, distance, good == 0 ? 0 : (double) latencySumNanos / good);
         calls = 0;
         failures = 0;
         latencySumNanos = 0;
@@ -308,7 +308,7 @@ final class TrackedHost {
     }
 
     /** Restores the host if its ejection time is over. Returns whether it did. */
-    boolean returns(long nowNanos) {
+    boolean restoreIfDue(long nowNanos) {
         if (!ejected || nowNanos - ejectedUntilNanos < 0) {
             return false;
         }
@@ -318,7 +318,7 @@ final class TrackedHost {
     }
 
     /** Shortens the next ejection after a healthy interval. */
-    void forgive() {
+    void decayEjections() {
         ejections = Math.max(0, ejections - 1);
     }
 
@@ -327,7 +327,7 @@ final class TrackedHost {
                 instance,
                 distance,
                 pending.get(),
-                room.room(),
+                limit.limit(),
                 Duration.ofNanos((long) latencyNanos(nowNanos)),
                 breakerState(),
                 ejected);

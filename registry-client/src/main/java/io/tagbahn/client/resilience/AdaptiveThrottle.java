@@ -30,7 +30,7 @@ public final class AdaptiveThrottle {
     private final double multiplier;
     private final LongSupplier nanos;
     private final RandomGenerator random;
-    private final SlidingCounts whole; // guarded by this
+    private final SlidingCounts longWindow; // guarded by this
     private final SlidingCounts recent; // guarded by this
 
     /**
@@ -52,7 +52,7 @@ public final class AdaptiveThrottle {
         this.nanos = nanos;
         this.random = random;
         long now = nanos.getAsLong();
-        this.whole = new SlidingCounts(2, window, now);
+        this.longWindow = new SlidingCounts(2, window, now);
         this.recent = new SlidingCounts(2, recent, now);
     }
 
@@ -108,13 +108,13 @@ public final class AdaptiveThrottle {
     /** Returns the fraction of requests currently dropped, from 0 to 1. */
     public synchronized double refusedShare() {
         long now = nanos.getAsLong();
-        return whole.sum(REQUESTS, now) < REQUESTS_MIN
+        return longWindow.sum(REQUESTS, now) < REQUESTS_MIN
                 ? 0
-                : Math.max(0, Math.min(share(whole, now), share(recent, now)));
+                : Math.max(0, Math.min(share(longWindow, now), share(recent, now)));
     }
 
     private void count(int kind, long now) {
-        whole.add(kind, now);
+        longWindow.add(kind, now);
         recent.add(kind, now);
     }
 

@@ -16,7 +16,7 @@ public final class RetryBudget {
     private static final int RETRIES = 1;
 
     private final double share;
-    private final double besides;
+    private final double fixedAllowance;
     private final LongSupplier nanos;
     private final SlidingCounts counts; // guarded by this
 
@@ -38,7 +38,7 @@ public final class RetryBudget {
             throw new IllegalArgumentException("window must be at least 1 ms, got " + window);
         }
         this.share = share;
-        this.besides = perSecond * window.toNanos() / 1e9;
+        this.fixedAllowance = perSecond * window.toNanos() / 1e9;
         this.nanos = nanos;
         this.counts = new SlidingCounts(2, window, nanos.getAsLong());
     }
@@ -56,7 +56,7 @@ public final class RetryBudget {
     /** Takes one retry from the budget. Returns false if the budget is exhausted. */
     public synchronized boolean tryRetry() {
         long now = nanos.getAsLong();
-        return take(share * counts.sum(CALLS, now) + besides, now);
+        return take(share * counts.sum(CALLS, now) + fixedAllowance, now);
     }
 
     /**
@@ -67,7 +67,7 @@ public final class RetryBudget {
     public synchronized boolean tryRetryWithinShare() {
         long now = nanos.getAsLong();
         double most = share * counts.sum(CALLS, now);
-        return take(besides > 0 ? Math.max(1, most) : most, now);
+        return take(fixedAllowance > 0 ? Math.max(1, most) : most, now);
     }
 
     private boolean take(double most, long now) {

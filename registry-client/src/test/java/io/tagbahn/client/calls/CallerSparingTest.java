@@ -202,7 +202,7 @@ final class CallerSparingTest extends CallerFixture {
         make(caller, Idempotency.IDEMPOTENT, host -> failing(host, never));
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
                 .isInstanceOf(CallRejected.class);
-        time.pass(TrackedHost.REST_MAX);
+        time.pass(TrackedHost.PAUSE_MAX);
         assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
     }
 }

@@ -27,18 +27,18 @@ class InstanceListGuardTest {
     }
 
     private List<Instance> believed() {
-        return heard.believed(now.toNanos()).orElseThrow();
+        return heard.effective(now.toNanos()).orElseThrow();
     }
 
     private void unheardFor(Duration time) {
-        heard.unheard(now.toNanos());
+        heard.unavailable(now.toNanos());
         now = now.plus(time);
-        heard.unheard(now.toNanos());
+        heard.unavailable(now.toNanos());
     }
 
     @Test
     void nothingIsKnownBeforeTheFirstList() {
-        assertThat(heard.believed(now.toNanos())).isEmpty();
+        assertThat(heard.effective(now.toNanos())).isEmpty();
         listed(true);
         assertThat(believed()).isEmpty();
     }
@@ -55,7 +55,7 @@ class InstanceListGuardTest {
         listed(true, A);
         listed(false, B);
         assertThat(believed()).containsExactly(B, A);
-        now = now.plus(InstanceListGuard.DOUBT).minusNanos(1);
+        now = now.plus(InstanceListGuard.GRACE_PERIOD).minusNanos(1);
         listed(false, B);
         assertThat(believed()).containsExactly(B, A);
         now = now.plusNanos(1);
@@ -75,7 +75,7 @@ class InstanceListGuardTest {
         listed(true, A);
         listed(true);
         assertThat(believed()).containsExactly(A);
-        now = now.plus(InstanceListGuard.DOUBT);
+        now = now.plus(InstanceListGuard.GRACE_PERIOD);
         assertThat(believed()).isEmpty();
     }
 
@@ -85,7 +85,7 @@ class InstanceListGuardTest {
         unheardFor(RecoveryWindow.OUTAGE_MIN);
         listed(true, B);
         assertThat(believed()).containsExactly(B, A);
-        now = now.plus(InstanceListGuard.DOUBT);
+        now = now.plus(InstanceListGuard.GRACE_PERIOD);
         assertThat(believed()).containsExactly(B);
         listed(true, A);
         assertThat(believed()).as("the outage is long over").containsExactly(A);
@@ -103,7 +103,7 @@ class InstanceListGuardTest {
     void aChangeLongAfterAnOutageIsBelieved() {
         listed(true, A, B);
         unheardFor(Duration.ofMinutes(1));
-        now = now.plus(InstanceListGuard.DOUBT);
+        now = now.plus(InstanceListGuard.GRACE_PERIOD);
         listed(true, B);
         assertThat(believed()).containsExactly(B);
     }

@@ -27,7 +27,7 @@ class InstanceWatchTest {
 
     @Test
     void theEndOfADoubtIsToldUnasked() {
-        time.pass(InstanceListGuard.DOUBT.minusNanos(1));
+        time.pass(InstanceListGuard.GRACE_PERIOD.minusNanos(1));
         assertThat(sizesTold).containsExactly(1);
         time.pass(Duration.ofNanos(1));
         assertThat(sizesTold).containsExactly(1, 0);
@@ -38,7 +38,7 @@ class InstanceWatchTest {
         time.pass(Duration.ofSeconds(10));
         hosts.list(one);
         hosts.list(List.of());
-        time.pass(InstanceListGuard.DOUBT.minusNanos(1));
+        time.pass(InstanceListGuard.GRACE_PERIOD.minusNanos(1));
         assertThat(sizesTold).containsExactly(1);
         time.pass(Duration.ofNanos(1));
         assertThat(sizesTold).containsExactly(1, 0);
@@ -47,7 +47,7 @@ class InstanceWatchTest {
     @Test
     void aClosedWatchTellsNothing() {
         watch.close();
-        time.pass(InstanceListGuard.DOUBT);
+        time.pass(InstanceListGuard.GRACE_PERIOD);
         assertThat(sizesTold).containsExactly(1);
     }
 }

@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 
 final class OutlierDetectorTest {
 
-    private static final OutlierDetector.Figures GOOD = did(0, 10);
+    private static final OutlierDetector.Stats GOOD = did(0, 10);
 
     private final OutlierDetector outliers = new OutlierDetector(EjectionConfig.defaults());
 
-    private static OutlierDetector.Figures did(int failures, double latencyMillis) {
-        return new OutlierDetector.Figures(100, failures, 1, latencyMillis * 1e6);
+    private static OutlierDetector.Stats did(int failures, double latencyMillis) {
+        return new OutlierDetector.Stats(100, failures, 1, latencyMillis * 1e6);
     }
 
-    private static List<OutlierDetector.Figures> with(int good, OutlierDetector.Figures... others) {
-        List<OutlierDetector.Figures> records = new ArrayList<>(List.of(others));
+    private static List<OutlierDetector.Stats> with(int good, OutlierDetector.Stats... others) {
+        List<OutlierDetector.Stats> records = new ArrayList<>(List.of(others));
         for (int i = 0; i < good; i++) {
             records.add(GOOD);
         }
@@ -35,7 +35,7 @@ final class OutlierDetectorTest {
     void hostThatIsMuchSlowerThanThoseAsNearIsFound() {
         assertThat(outliers.of(with(3, did(0, 51)), 0)).containsExactly(0);
         assertThat(outliers.of(with(3, did(0, 50)), 0)).isEmpty();
-        OutlierDetector.Figures far = new OutlierDetector.Figures(100, 0, 3, 200e6);
+        OutlierDetector.Stats far = new OutlierDetector.Stats(100, 0, 3, 200e6);
         assertThat(outliers.of(with(3, far), 0)).isEmpty();
     }
 
@@ -53,7 +53,7 @@ final class OutlierDetectorTest {
 
     @Test
     void noMoreThanAShareIsLeftOutTheWorstFirst() {
-        List<OutlierDetector.Figures> records = with(5, did(60, 10), did(90, 10), did(70, 10), did(80, 10));
+        List<OutlierDetector.Stats> records = with(5, did(60, 10), did(90, 10), did(70, 10), did(80, 10));
         assertThat(outliers.of(records, 0)).containsExactly(1, 3, 2); // a third of nine
         assertThat(outliers.of(records, 2)).containsExactly(1);
         assertThat(outliers.of(records, 5)).isEmpty();
@@ -69,7 +69,7 @@ final class OutlierDetectorTest {
 
     @Test
     void hostWithFewCallsIsNotJudged() {
-        OutlierDetector.Figures few = new OutlierDetector.Figures(9, 9, 1, 0);
+        OutlierDetector.Stats few = new OutlierDetector.Stats(9, 9, 1, 0);
         assertThat(outliers.of(with(3, few), 0)).isEmpty();
     }
 }

@@ -52,7 +52,7 @@ final class TestingHosts implements HostFeed {
     }
 
     void unreachable() {
-        sinks.forEach(sink -> sink.unheard(new Unreachable("refused")));
+        sinks.forEach(sink -> sink.unavailable(new Unreachable("refused")));
     }
 
     @Override

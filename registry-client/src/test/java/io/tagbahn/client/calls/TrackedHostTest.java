@@ -3,7 +3,7 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.calls.TrackedHost.FailureOrAnswer;
+import io.tagbahn.client.calls.TrackedHost.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,68 +21,68 @@ final class TrackedHostTest {
             Duration.ofSeconds(10),
             0);
 
-    private void call(FailureOrAnswer outcome, Duration takes) {
+    private void call(Outcome outcome, Duration takes) {
         long sentNanos = time.getAsLong();
         long permit = host.acquire(sentNanos);
         assertThat(permit).isNotEqualTo(CircuitBreaker.REFUSED);
         time.pass(takes);
-        host.settle(permit, outcome, sentNanos, time.getAsLong(), outcome == FailureOrAnswer.HOST_FAILURE);
+        host.settle(permit, outcome, sentNanos, time.getAsLong(), outcome == Outcome.HOST_FAILURE);
     }
 
     @Test
     void hostThatIsWellAgainIsNotJudgedByWhatItDidBefore() {
-        call(FailureOrAnswer.ANSWER, Duration.ofMillis(5));
+        call(Outcome.ANSWER, Duration.ofMillis(5));
         assertThat(host.latencyNanos(time.getAsLong())).isEqualTo(5e6);
         for (int i = 0; i < 5; i++) {
-            call(FailureOrAnswer.HOST_FAILURE, Duration.ofSeconds(1));
+            call(Outcome.HOST_FAILURE, Duration.ofSeconds(1));
         }
-        assertThat(host.isOpen(time.getAsLong())).isFalse();
+        assertThat(host.isAvailable(time.getAsLong())).isFalse();
         assertThat(host.latencyNanos(time.getAsLong())).as("nobody knows").isZero();
-        assertThat(host.room().room()).isLessThan(1);
+        assertThat(host.limit().limit()).isLessThan(1);
         time.pass(Duration.ofSeconds(2));
-        call(FailureOrAnswer.ANSWER, Duration.ofMillis(5));
+        call(Outcome.ANSWER, Duration.ofMillis(5));
         assertThat(host.latencyNanos(time.getAsLong())).isEqualTo(5e6);
-        assertThat(host.room().room()).isBetween(1.0, 1.1);
+        assertThat(host.limit().limit()).isBetween(1.0, 1.1);
         assertThat(host.pending()).isZero();
     }
 
     @Test
     void shareGrowsWhileItStartsSlowly() {
-        host.startSlowly(time.getAsLong());
+        host.beginSlowStart(time.getAsLong());
         assertThat(host.share(time.getAsLong())).isEqualTo(10);
         time.pass(Duration.ofSeconds(5));
         assertThat(host.share(time.getAsLong())).isEqualTo(50);
         time.pass(Duration.ofSeconds(5));
         assertThat(host.share(time.getAsLong())).isEqualTo(100);
-        assertThat(host.isStarting()).isFalse();
+        assertThat(host.inSlowStart()).isFalse();
     }
 
     @Test
     void hostThatIsSilentForLongerThanItsAnswersTakeStallsUntilItSaysSomething() {
-        call(FailureOrAnswer.ANSWER, Duration.ofMillis(20));
+        call(Outcome.ANSWER, Duration.ofMillis(20));
         long sentNanos = time.getAsLong();
         long first = host.acquire(sentNanos);
         time.pass(Duration.ofMillis(55));
-        assertThat(host.stalls(time.getAsLong())).isFalse();
+        assertThat(host.isStalled(time.getAsLong())).isFalse();
         time.pass(Duration.ofMillis(10));
-        assertThat(host.stalls(time.getAsLong())).isTrue();
+        assertThat(host.isStalled(time.getAsLong())).isTrue();
         long second = host.acquire(time.getAsLong());
-        assertThat(host.stalls(time.getAsLong()))
+        assertThat(host.isStalled(time.getAsLong()))
                 .as("one more call is no sign of life")
                 .isTrue();
-        host.settle(first, FailureOrAnswer.ANSWER, sentNanos, time.getAsLong(), false);
-        assertThat(host.stalls(time.getAsLong())).isFalse();
+        host.settle(first, Outcome.ANSWER, sentNanos, time.getAsLong(), false);
+        assertThat(host.isStalled(time.getAsLong())).isFalse();
         time.pass(Duration.ofSeconds(1));
-        assertThat(host.stalls(time.getAsLong())).isTrue();
-        host.settle(second, FailureOrAnswer.NOTHING, sentNanos, time.getAsLong(), false);
-        assertThat(host.stalls(time.getAsLong())).as("nothing is under way").isFalse();
+        assertThat(host.isStalled(time.getAsLong())).isTrue();
+        host.settle(second, Outcome.NOTHING, sentNanos, time.getAsLong(), false);
+        assertThat(host.isStalled(time.getAsLong())).as("nothing is under way").isFalse();
     }
 
     @Test
     void callThatSaysNothingCountsForNothing() {
-        call(FailureOrAnswer.NOTHING, Duration.ofSeconds(1));
+        call(Outcome.NOTHING, Duration.ofSeconds(1));
         assertThat(host.latencyNanos(time.getAsLong())).isZero();
-        assertThat(host.takeRecord().calls()).isZero();
+        assertThat(host.takeStats().calls()).isZero();
         assertThat(host.pending()).isZero();
     }
 }

@@ -55,7 +55,7 @@ public class HostChoiceMicro {
     public Object chooseHost() {
         HostPicker.Chosen chosen = choice.choose(roster.hosts(), List.of()).orElseThrow();
         long now = System.nanoTime();
-        chosen.host().settle(chosen.permit(), TrackedHost.FailureOrAnswer.ANSWER, now - 1_000_000, now, false);
+        chosen.host().settle(chosen.permit(), TrackedHost.Outcome.ANSWER, now - 1_000_000, now, false);
         return chosen;
     }
 
