@@ -41,9 +41,9 @@ final class ChangeLog {
     private boolean isRead;
     private long readNanos;
 
-    ChangeLog(long epoch, Retention keeping, LongSupplier ticker) {
+    ChangeLog(long epoch, Retention retention, LongSupplier ticker) {
         this.epoch = epoch;
-        this.retention = keeping;
+        this.retention = retention;
         this.ticker = ticker;
     }
 

@@ -19,9 +19,9 @@ public record Retention(int changesMax, long bytesMax, int readCharsMax) {
         atLeastOne("readCharsMax", readCharsMax);
     }
 
-    /** Creates limits for responses of at most {@code answerBytesMax} bytes. */
-    public static Retention of(int changesMax, long bytesMax, int answerBytesMax) {
-        return new Retention(changesMax, bytesMax, Math.max(1, answerBytesMax / RESPONSE_BYTES_PER_CHAR));
+    /** Creates limits for responses of at most {@code responseBytesMax} bytes. */
+    public static Retention of(int changesMax, long bytesMax, int responseBytesMax) {
+        return new Retention(changesMax, bytesMax, Math.max(1, responseBytesMax / RESPONSE_BYTES_PER_CHAR));
     }
 
     private static void atLeastOne(String name, long value) {

@@ -62,10 +62,10 @@ public final class Gossip implements Membership {
     private boolean stopped;
 
     private Gossip(
-            MembershipConfig terms,
-            PacketCipher seal,
+            MembershipConfig config,
+            PacketCipher cipher,
             ClusterMember self,
-            MembershipStore memory,
+            MembershipStore store,
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
@@ -87,10 +87,10 @@ public final class Gossip implements Membership {
                 Roster.metadata(self.stage()));
         try {
             this.driver = new MachineDriver(
-                    terms,
-                    seal,
+                    config,
+                    cipher,
                     record,
-                    memory,
+                    store,
                     streams,
                     seeds,
                     new DriverListener(evicted),
@@ -107,22 +107,22 @@ public final class Gossip implements Membership {
     /**
      * Binds the socket and starts joining the cluster.
      *
-     * @param seal encrypts and decrypts datagrams
-     * @param self this node; its peer address must reach the bind address in {@code terms}
+     * @param cipher encrypts and decrypts datagrams
+     * @param self this node; its peer address must reach the bind address in {@code config}
      * @param evicted run if another live node takes over this node's id
      * @throws UncheckedIOException if the port cannot be bound
      */
     public static Gossip start(
-            MembershipConfig terms,
-            PacketCipher seal,
+            MembershipConfig config,
+            PacketCipher cipher,
             ClusterMember self,
-            MembershipStore memory,
+            MembershipStore store,
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
             LongSupplier ticker,
             RandomGenerator random) {
-        Gossip gossip = new Gossip(terms, seal, self, memory, streams, seeds, evicted, ticker, random);
+        Gossip gossip = new Gossip(config, cipher, self, store, streams, seeds, evicted, ticker, random);
         gossip.driver.start();
         return gossip;
     }
@@ -184,16 +184,16 @@ public final class Gossip implements Membership {
      * @throws Unauthorized if the cluster has {@linkplain #refused rejected} it
      * @throws NotReady on timeout or interruption
      */
-    public void awaitJoined(Duration longest) {
+    public void awaitJoined(Duration timeout) {
         try {
-            driver.joined().get(longest.toNanos(), TimeUnit.NANOSECONDS);
+            driver.joined().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof DuplicateNodeId held) {
-                throw held;
+            if (e.getCause() instanceof DuplicateNodeId duplicate) {
+                throw duplicate;
             }
             throw e.getCause() instanceof Unauthorized refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new NotReady("could not join a cluster within " + longest, Optional.empty());
+            throw new NotReady("could not join a cluster within " + timeout, Optional.empty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NotReady("interrupted while joining the cluster", Optional.empty());
@@ -219,13 +219,13 @@ public final class Gossip implements Membership {
                     Signal.TRY_ELSEWHERE,
                     Optional.empty()));
         }
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
         try {
-            loop.execute(() -> driver.accept(from, message, answer));
+            loop.execute(() -> driver.accept(from, message, reply));
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new NotReady("the node is stopping", Optional.empty()));
+            reply.completeExceptionally(new NotReady("the node is stopping", Optional.empty()));
         }
-        return answer.whenComplete((bytes, error) -> accepts.decrementAndGet());
+        return reply.whenComplete((bytes, error) -> accepts.decrementAndGet());
     }
 
     /** Returns a snapshot of the machine's counters. */

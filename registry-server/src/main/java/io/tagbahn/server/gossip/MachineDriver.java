@@ -71,37 +71,37 @@ final class MachineDriver {
     private static final long INCARNATIONS_AHEAD = 16;
 
     MachineDriver(
-            MembershipConfig terms,
-            PacketCipher seal,
+            MembershipConfig config,
+            PacketCipher cipher,
             NodeRecord record,
-            MembershipStore memory,
+            MembershipStore store,
             Streams streams,
             SeedLookup seeds,
             Listener listener,
             EventLoop loop,
-            Executor besides,
+            Executor background,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.cipher = seal;
+        this.cipher = cipher;
         this.id = record.id();
         this.address = record.gossip();
-        this.store = memory;
+        this.store = store;
         this.streams = streams;
         this.seeds = seeds;
         this.listener = listener;
         this.loop = loop;
-        this.background = besides;
+        this.background = background;
         this.ticker = ticker;
-        this.addresses = new HostAddresses(besides, loop);
+        this.addresses = new HostAddresses(background, loop);
         this.machine = new SwimMachine(
-                terms.swim(),
+                config.swim(),
                 record,
-                memory.incarnation() + 1,
-                terms.seeds(),
-                memory.peers(),
+                store.incarnation() + 1,
+                config.seeds(),
+                store.peers(),
                 new SplittableRandom(random.nextLong()),
                 ticker.getAsLong());
-        this.port = DatagramPort.open(loop, terms.bind(), this::datagram);
+        this.port = DatagramPort.open(loop, config.bind(), this::datagram);
     }
 
     void start() {
@@ -126,9 +126,9 @@ final class MachineDriver {
         cipher.open(bytes).ifPresent(packet -> execute(machine.datagram(from, packet, ticker.getAsLong()), null));
     }
 
-    void accept(HostPort from, byte[] message, CompletableFuture<byte[]> answer) {
-        execute(machine.accept(from, message, ticker.getAsLong()), answer);
-        answer.complete(NOTHING);
+    void accept(HostPort from, byte[] message, CompletableFuture<byte[]> response) {
+        execute(machine.accept(from, message, ticker.getAsLong()), response);
+        response.complete(NOTHING);
     }
 
     void announce(Map<String, String> metadata) {
@@ -179,15 +179,15 @@ final class MachineDriver {
         }
     }
 
-    private void execute(List<Effect> effects, @Nullable CompletableFuture<byte[]> answer) {
+    private void execute(List<Effect> effects, @Nullable CompletableFuture<byte[]> response) {
         boolean changed = false;
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send send) {
                 addresses
                         .of(send.to(), ticker.getAsLong())
                         .ifPresent(to -> port.send(to, cipher.seal(send.datagram())));
-            } else if (effect instanceof Effect.Reply reply && answer != null) {
-                answer.complete(reply.message());
+            } else if (effect instanceof Effect.Reply reply && response != null) {
+                response.complete(reply.message());
             } else if (effect instanceof Effect.Changed || effect instanceof Effect.Forgotten) {
                 changed = true;
             } else {

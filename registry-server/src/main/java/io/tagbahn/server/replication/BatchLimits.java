@@ -54,8 +54,8 @@ public final class BatchLimits {
         return bytes;
     }
 
-    private static long bytesOf(StatusOverride word) {
-        return TEXT_BYTES + Utf8.length(word.reason());
+    private static long bytesOf(StatusOverride override) {
+        return TEXT_BYTES + Utf8.length(override.reason());
     }
 
     private static long bytesOf(HealthVerdict verdict) {
@@ -68,15 +68,15 @@ public final class BatchLimits {
     }
 
     /** Returns an upper bound on the encoded size of an instance digest. */
-    public static long bytesOf(InstanceDigest holding) {
-        return DIGEST_BYTES + Utf8.length(holding.id().value());
+    public static long bytesOf(InstanceDigest digest) {
+        return DIGEST_BYTES + Utf8.length(digest.id().value());
     }
 
     /** Returns the longest prefix that fits into one message; at least one element unless the list is empty. */
-    public static <T> List<T> first(List<T> all, int most, long bytesMax, ToLongFunction<? super T> bytesOf) {
+    public static <T> List<T> first(List<T> all, int countMax, long bytesMax, ToLongFunction<? super T> bytesOf) {
         long bytes = 0;
         int count = 0;
-        while (count < Math.min(most, all.size())) {
+        while (count < Math.min(countMax, all.size())) {
             bytes += bytesOf.applyAsLong(all.get(count));
             if (bytes > bytesMax && count > 0) {
                 break;

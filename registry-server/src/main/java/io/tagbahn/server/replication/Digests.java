@@ -63,7 +63,7 @@ public final class Digests {
             long[] hashes) {
 
         Optional<InstanceDigest> actual(InstanceId id) {
-            return Optional.ofNullable(kind).map(held -> new InstanceDigest(id, generation, held, hash));
+            return Optional.ofNullable(kind).map(stored -> new InstanceDigest(id, generation, stored, hash));
         }
 
         InstanceDigest expected(InstanceId id, int place, List<String> homes) {
@@ -74,9 +74,9 @@ public final class Digests {
     }
 
     /** Creates the digests of an empty store. */
-    public Digests(String self, ExpectedCopies shares) {
+    public Digests(String self, ExpectedCopies copies) {
         this.self = self;
-        this.copies = shares;
+        this.copies = copies;
     }
 
     /** Returns the placement on which the digests are based. */
@@ -111,14 +111,14 @@ public final class Digests {
         versions[bucket] = store.version(bucket);
     }
 
-    private Counted counted(InstanceSnapshot held, long version) {
-        Optional<InstanceDigest> own = copies.actual(self, held);
+    private Counted counted(InstanceSnapshot stored, long version) {
+        Optional<InstanceDigest> own = copies.actual(self, stored);
         Map<String, InstanceDigest> ofNodes =
-                held.home() && copies.isHome(self, held.id()) ? copies.expected(held) : Map.of();
+                stored.home() && copies.isHome(self, stored.id()) ? copies.expected(stored) : Map.of();
         return new Counted(
                 version,
-                held.generation(),
-                copies.isInPlace(self, held),
+                stored.generation(),
+                copies.isInPlace(self, stored),
                 own.map(InstanceDigest::kind).orElse(null),
                 own.map(InstanceDigest::hash).orElse(0L),
                 ofNodes.isEmpty() ? NO_NODES : ofNodes.keySet().toArray(String[]::new),
@@ -147,25 +147,25 @@ public final class Digests {
 
     /** Returns the instance digests that make up {@link #expected(String, int, int)}. */
     public List<InstanceDigest> expectedInstances(String node, int rank, int bucket) {
-        List<InstanceDigest> holdings = new ArrayList<>();
+        List<InstanceDigest> digests = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
             int place = Arrays.asList(instance.nodes()).indexOf(node);
             if (place >= 0 && copies.isHome(self, rank, id)) {
-                holdings.add(instance.expected(id, place, copies.homes(id)));
+                digests.add(instance.expected(id, place, copies.homes(id)));
             }
         });
-        return holdings;
+        return digests;
     }
 
     /** Returns the instance digests that make up {@link #actual(String, int, int)}. */
     public List<InstanceDigest> actualInstances(String home, int rank, int bucket) {
-        List<InstanceDigest> holdings = new ArrayList<>();
+        List<InstanceDigest> digests = new ArrayList<>();
         counted.get(bucket).forEach((id, instance) -> {
             if (copies.isHome(home, rank, id)) {
-                instance.actual(id).ifPresent(holdings::add);
+                instance.actual(id).ifPresent(digests::add);
             }
         });
-        return holdings;
+        return digests;
     }
 
     private static void add(Map<Ranked, long[]> digests, Ranked of, int bucket, long hash) {

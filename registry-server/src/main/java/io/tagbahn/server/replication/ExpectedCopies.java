@@ -28,25 +28,26 @@ public final class ExpectedCopies {
      * Returns the copy of a local instance to send to a node; empty if the node should store none.
      *
      * @param home whether the local node receives writes to the record
-     * @param isTold whether the local node receives writes to an entry; its postings under other entries may be stale
+     * @param receivesWrites whether the local node receives writes to an entry; its postings under other entries may be stale
      */
-    public Optional<Change> copyFor(String node, InstanceSnapshot held, boolean home, Predicate<String> isTold) {
-        if (held.home() && owners.homes(held.id()).contains(node)) {
-            return Optional.of(record(held));
+    public Optional<Change> copyFor(
+            String node, InstanceSnapshot stored, boolean home, Predicate<String> receivesWrites) {
+        if (stored.home() && owners.homes(stored.id()).contains(node)) {
+            return Optional.of(record(stored));
         }
-        List<String> entries = new ArrayList<>(ownedBy(node, home ? held.entries() : held.posted()));
+        List<String> entries = new ArrayList<>(ownedBy(node, home ? stored.entries() : stored.posted()));
         if (!home) {
-            entries.removeIf(isTold.negate());
+            entries.removeIf(receivesWrites.negate());
         }
         return entries.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Change.PostedCopy(
-                        held.instance(),
+                        stored.instance(),
                         entries,
-                        held.generation(),
-                        held.statusOverride(),
-                        held.origin(),
-                        held.verdict()));
+                        stored.generation(),
+                        stored.statusOverride(),
+                        stored.origin(),
+                        stored.verdict()));
     }
 
     /** Returns the change that makes a node store exactly its part of a record. */
@@ -64,16 +65,16 @@ public final class ExpectedCopies {
     }
 
     /** Returns a copy of the full record, with its remaining lease time. */
-    public static Change.RecordCopy record(InstanceSnapshot held) {
+    public static Change.RecordCopy record(InstanceSnapshot stored) {
         return new Change.RecordCopy(
-                held.instance(),
-                held.entries(),
-                held.generation(),
-                held.leaseMillis(),
-                held.leftMillis(),
-                held.statusOverride(),
-                held.origin(),
-                held.verdict());
+                stored.instance(),
+                stored.entries(),
+                stored.generation(),
+                stored.leaseMillis(),
+                stored.leftMillis(),
+                stored.statusOverride(),
+                stored.origin(),
+                stored.verdict());
     }
 
     private List<String> ownedBy(String node, List<String> entries) {
@@ -108,31 +109,31 @@ public final class ExpectedCopies {
      * Returns the digest of a node's copy. It ignores entries that the node does not own, and the record unless the
      * node is a home.
      */
-    public Optional<InstanceDigest> actual(String node, InstanceSnapshot held) {
-        boolean home = held.home() && owners.homes(held.id()).contains(node);
-        List<String> posted = ownedBy(node, held.posted());
+    public Optional<InstanceDigest> actual(String node, InstanceSnapshot stored) {
+        boolean home = stored.home() && owners.homes(stored.id()).contains(node);
+        List<String> posted = ownedBy(node, stored.posted());
         if (!home && posted.isEmpty()) {
             return Optional.empty();
         }
         long postedSum = sum(posted);
-        long entriesSum = !home || posted.equals(held.entries()) ? postedSum : sum(held.entries());
-        return Optional.of(digest(held, home, entriesSum, postedSum));
+        long entriesSum = !home || posted.equals(stored.entries()) ? postedSum : sum(stored.entries());
+        return Optional.of(digest(stored, home, entriesSum, postedSum));
     }
 
-    private static InstanceDigest digest(InstanceSnapshot held, boolean home, long entriesSum, long postedSum) {
-        long hash = ContentHash.mixed(held.generation(), ContentHash.of(held.instance()));
-        hash = ContentHash.mixed(hash, held.origin());
-        hash = ContentHash.mixed(hash, held.statusOverride().version());
-        if (held.verdict().version() > 0) {
+    private static InstanceDigest digest(InstanceSnapshot stored, boolean home, long entriesSum, long postedSum) {
+        long hash = ContentHash.mixed(stored.generation(), ContentHash.of(stored.instance()));
+        hash = ContentHash.mixed(hash, stored.origin());
+        hash = ContentHash.mixed(hash, stored.statusOverride().version());
+        if (stored.verdict().version() > 0) {
             hash = ContentHash.mixed(
-                    hash, held.verdict().version() * 2 + (held.verdict().failing() ? 1 : 0));
+                    hash, stored.verdict().version() * 2 + (stored.verdict().failing() ? 1 : 0));
         }
         if (home) {
-            hash = ContentHash.mixed(hash, held.leaseMillis());
+            hash = ContentHash.mixed(hash, stored.leaseMillis());
             hash = ContentHash.mixed(hash, entriesSum);
         }
         InstanceDigest.Kind kind = home ? InstanceDigest.Kind.RECORD : InstanceDigest.Kind.POSTINGS;
-        return new InstanceDigest(held.id(), held.generation(), kind, ContentHash.mixed(hash, postedSum));
+        return new InstanceDigest(stored.id(), stored.generation(), kind, ContentHash.mixed(hash, postedSum));
     }
 
     /** Returns the nodes that need a tombstone: the homes, which would otherwise restore the instance. */
@@ -160,9 +161,9 @@ public final class ExpectedCopies {
     }
 
     /** Returns whether a node has the record if and only if it is a home, and has no posting that it does not own. */
-    boolean isInPlace(String node, InstanceSnapshot held) {
-        return held.home() == isHome(node, held.id())
-                && ownedBy(node, held.posted()).size() == held.posted().size();
+    boolean isInPlace(String node, InstanceSnapshot stored) {
+        return stored.home() == isHome(node, stored.id())
+                && ownedBy(node, stored.posted()).size() == stored.posted().size();
     }
 
     /** Returns whether a node is the instance's home of this rank; the first home has rank 0. */
@@ -180,7 +181,7 @@ public final class ExpectedCopies {
     }
 
     /** Returns the contribution of an instance digest to its bucket's digest. */
-    public static long inBucket(InstanceDigest holding) {
-        return ContentHash.mixed(ContentHash.of(holding.id().value()), holding.hash());
+    public static long inBucket(InstanceDigest digest) {
+        return ContentHash.mixed(ContentHash.of(digest.id().value()), digest.hash());
     }
 }

@@ -35,15 +35,15 @@ public final class Hints {
      * Creates an empty queue.
      *
      * @param perNodeMax most hints per node; the oldest are evicted
-     * @param keptNanos how long a hint is valid
+     * @param ttlNanos how long a hint is valid
      */
-    public Hints(int perNodeMax, long keptNanos) {
+    public Hints(int perNodeMax, long ttlNanos) {
         if (perNodeMax < 1) {
             throw new IllegalArgumentException("perNodeMax must be at least 1, got " + perNodeMax);
         }
         this.perNodeMax = perNodeMax;
         this.entriesPerNodeMax = (long) perNodeMax * ENTRIES_PER_HINT;
-        this.ttlNanos = keptNanos;
+        this.ttlNanos = ttlNanos;
     }
 
     /** The hints for one node, oldest first. */
@@ -89,20 +89,21 @@ public final class Hints {
      * Returns whether the queued change supersedes the new one. Sends can fail in a different order than their writes
      * were applied.
      */
-    private static boolean supersedes(Change known, Change coming) {
-        if (known.generation() != coming.generation()) {
-            return known.generation() > coming.generation();
+    private static boolean supersedes(Change known, Change incoming) {
+        if (known.generation() != incoming.generation()) {
+            return known.generation() > incoming.generation();
         }
         boolean knownEnds = known instanceof Change.Removal;
-        boolean comingEnds = coming instanceof Change.Removal;
-        if (knownEnds || comingEnds) {
-            return knownEnds && !(comingEnds && ((Change.Removal) known).ended());
+        boolean incomingEnds = incoming instanceof Change.Removal;
+        if (knownEnds || incomingEnds) {
+            return knownEnds && !(incomingEnds && ((Change.Removal) known).ended());
         }
-        int byContent = ContentHash.compare(instance(known), origin(known), instance(coming), origin(coming));
+        int byContent = ContentHash.compare(instance(known), origin(known), instance(incoming), origin(incoming));
         if (byContent != 0) {
             return byContent > 0;
         }
-        return entries(known) > entries(coming); // within one generation, later changes contain the entries of earlier
+        return entries(known)
+                > entries(incoming); // within one generation, later changes contain the entries of earlier
         // ones
     }
 
@@ -127,17 +128,17 @@ public final class Hints {
      * Removes and returns the oldest hints for a node, with their waiting time deducted from their leases. Expired
      * hints are dropped.
      *
-     * @param most most changes to return
+     * @param countMax most changes to return
      * @param bytesMax message size limit; a single change may exceed it
      */
-    public synchronized List<Change> take(String node, int most, long bytesMax, long nowNanos) {
+    public synchronized List<Change> take(String node, int countMax, long bytesMax, long nowNanos) {
         NodeHints of = byNode.get(node);
         if (of == null) {
             return List.of();
         }
         List<Change> taken = new ArrayList<>();
         long bytes = 0;
-        while (!of.hints.isEmpty() && taken.size() < most) {
+        while (!of.hints.isEmpty() && taken.size() < countMax) {
             bytes += BatchLimits.bytesOf(of.oldest().change());
             if (bytes > bytesMax && !taken.isEmpty()) {
                 break;

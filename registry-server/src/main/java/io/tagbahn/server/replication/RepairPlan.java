@@ -28,53 +28,53 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
      *
      * @param expected what the node should store
      * @param actual what the node reports
-     * @param most most instances in one plan; the rest wait for the next round
+     * @param countMax most instances in one plan; the rest wait for the next round
      */
-    public static RepairPlan of(List<InstanceDigest> expected, List<InstanceDigest> actual, int most) {
-        Map<InstanceId, InstanceDigest> there = new HashMap<>();
-        actual.forEach(holding -> there.put(holding.id(), holding));
+    public static RepairPlan of(List<InstanceDigest> expected, List<InstanceDigest> actual, int countMax) {
+        Map<InstanceId, InstanceDigest> remaining = new HashMap<>();
+        actual.forEach(digest -> remaining.put(digest.id(), digest));
         List<InstanceId> send = new ArrayList<>();
         List<InstanceId> fetch = new ArrayList<>();
         List<InstanceDigest> doubted = new ArrayList<>();
         int taken = 0;
-        for (InstanceDigest should : expected) {
-            InstanceDigest does = there.remove(should.id());
-            if (taken == most || (does != null && does.equals(should))) {
+        for (InstanceDigest wanted : expected) {
+            InstanceDigest reported = remaining.remove(wanted.id());
+            if (taken == countMax || (reported != null && reported.equals(wanted))) {
                 continue;
             }
             taken++;
-            if (does != null && isNewer(does, should)) {
-                fetch.add(should.id());
-            } else if (does != null
-                    && does.generation() == should.generation()
-                    && does.kind() == InstanceDigest.Kind.RECORD
-                    && should.kind() == InstanceDigest.Kind.RECORD) {
+            if (reported != null && isNewer(reported, wanted)) {
+                fetch.add(wanted.id());
+            } else if (reported != null
+                    && reported.generation() == wanted.generation()
+                    && reported.kind() == InstanceDigest.Kind.RECORD
+                    && wanted.kind() == InstanceDigest.Kind.RECORD) {
                 // Records of one generation are united, and each side may have tags that the other lacks.
-                send.add(should.id());
-                fetch.add(should.id());
+                send.add(wanted.id());
+                fetch.add(wanted.id());
             } else {
-                send.add(should.id());
+                send.add(wanted.id());
             }
         }
-        for (InstanceDigest does : there.values()) {
-            if (taken == most) {
+        for (InstanceDigest reported : remaining.values()) {
+            if (taken == countMax) {
                 break;
             }
             taken++;
-            if (does.kind() == InstanceDigest.Kind.TOMBSTONE) {
-                fetch.add(does.id());
+            if (reported.kind() == InstanceDigest.Kind.TOMBSTONE) {
+                fetch.add(reported.id());
             } else {
-                doubted.add(does);
+                doubted.add(reported);
             }
         }
         return new RepairPlan(send, fetch, doubted);
     }
 
     /** A deregistration wins over a registration of the same generation. */
-    private static boolean isNewer(InstanceDigest does, InstanceDigest should) {
-        return does.generation() > should.generation()
-                || (does.generation() == should.generation()
-                        && does.kind() == InstanceDigest.Kind.TOMBSTONE
-                        && should.kind() != InstanceDigest.Kind.TOMBSTONE);
+    private static boolean isNewer(InstanceDigest reported, InstanceDigest wanted) {
+        return reported.generation() > wanted.generation()
+                || (reported.generation() == wanted.generation()
+                        && reported.kind() == InstanceDigest.Kind.TOMBSTONE
+                        && wanted.kind() != InstanceDigest.Kind.TOMBSTONE);
     }
 }

@@ -47,8 +47,8 @@ public final class Ring {
     /** The share of each member, computed on first use. */
     private volatile double @Nullable [] shares;
 
-    private Ring(int pointsUsual, SortedMap<String, RingMember> byId, Points points) {
-        this.basePoints = pointsUsual;
+    private Ring(int basePoints, SortedMap<String, RingMember> byId, Points points) {
+        this.basePoints = basePoints;
         this.byId = byId;
         this.members = byId.values().toArray(RingMember[]::new);
         this.points = points;
@@ -67,13 +67,13 @@ public final class Ring {
     /**
      * Returns an empty ring.
      *
-     * @param pointsUsual points of a member with the default weight; must be the same on all nodes
+     * @param basePoints points of a member with the default weight; must be the same on all nodes
      */
-    public static Ring empty(int pointsUsual) {
-        if (pointsUsual < 1 || pointsUsual > 65_536) {
-            throw new IllegalArgumentException("pointsUsual must be between 1 and 65536, got " + pointsUsual);
+    public static Ring empty(int basePoints) {
+        if (basePoints < 1 || basePoints > 65_536) {
+            throw new IllegalArgumentException("basePoints must be between 1 and 65536, got " + basePoints);
         }
-        return new Ring(pointsUsual, new TreeMap<>(), Points.NONE);
+        return new Ring(basePoints, new TreeMap<>(), Points.NONE);
     }
 
     /** Returns the ring of these members. */
@@ -82,8 +82,8 @@ public final class Ring {
     }
 
     /** Returns the ring of these members, with a custom number of points. */
-    public static Ring of(int pointsUsual, Collection<RingMember> members) {
-        return merged(empty(pointsUsual), byId(members));
+    public static Ring of(int basePoints, Collection<RingMember> members) {
+        return merged(empty(basePoints), byId(members));
     }
 
     /** Builds a ring from explicit points, to test equal points, which hashing almost never produces. */

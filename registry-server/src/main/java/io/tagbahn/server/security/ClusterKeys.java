@@ -106,12 +106,12 @@ public final class ClusterKeys implements AutoCloseable {
         return FileStamps.of(NodeKeys.FILES.stream().map(directory::resolve).toList());
     }
 
-    private void logLoaded(String uses) {
+    private void logLoaded(String action) {
         NodeKeys current = keys;
         log.info(
                 "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}",
                 node,
-                uses,
+                action,
                 directory,
                 current.name(),
                 current.certificate().getNotAfter().toInstant(),

@@ -89,9 +89,9 @@ final class Keytool {
                 throw new IOException("keytool did not finish within " + RUN_SECONDS_MAX + " s");
             }
             if (process.exitValue() != 0) {
-                String said =
+                String text =
                         Files.readString(output, StandardCharsets.ISO_8859_1).strip();
-                throw new IOException("keytool: " + said.substring(0, Math.min(OUTPUT_CHARS_MAX, said.length())));
+                throw new IOException("keytool: " + text.substring(0, Math.min(OUTPUT_CHARS_MAX, text.length())));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

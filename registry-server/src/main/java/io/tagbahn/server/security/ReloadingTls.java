@@ -131,11 +131,11 @@ public final class ReloadingTls implements TlsProvider {
         }
     }
 
-    private void logLoaded(String what) {
+    private void logLoaded(String action) {
         X509Certificate certificate = loaded.certificate();
         log.info(
                 "{} the TLS certificate of {} from {}, valid until {}",
-                what,
+                action,
                 certificate.getSubjectX500Principal(),
                 files.certificate(),
                 certificate.getNotAfter().toInstant());

@@ -41,14 +41,14 @@ public final class InstanceView {
      * Returns the instance's encoded form, computing and caching it on first use. All threads share the result, so it
      * must not be modified. Only one form is cached; a request for another type replaces it.
      */
-    public <T> T form(Class<T> type, Function<? super Instance, ? extends T> make) {
-        Object kept = form;
-        if (type.isInstance(kept)) {
-            return type.cast(kept);
+    public <T> T form(Class<T> type, Function<? super Instance, ? extends T> encoder) {
+        Object cached = form;
+        if (type.isInstance(cached)) {
+            return type.cast(cached);
         }
-        T made = make.apply(instance);
-        form = made;
-        return made;
+        T encoded = encoder.apply(instance);
+        form = encoded;
+        return encoded;
     }
 
     /** Returns an upper bound on an instance's size in a message, in bytes. */

@@ -16,8 +16,8 @@ final class LeaseTable {
     private final SelfPreservation preservation;
     private volatile boolean expiryPaused;
 
-    LeaseTable(SelfPreservationConfig terms) {
-        this.preservation = new SelfPreservation(terms);
+    LeaseTable(SelfPreservationConfig config) {
+        this.preservation = new SelfPreservation(config);
     }
 
     /** Returns whether self-preservation has paused expiry. Thread-safe. */
@@ -51,9 +51,9 @@ final class LeaseTable {
     /**
      * Returns the instances to expire now. Their leases stay in the table until they are {@linkplain #remove removed}.
      */
-    List<StoredInstance> due(int most, long nowNanos) {
+    List<StoredInstance> due(int max, long nowNanos) {
         int ended = 0;
-        for (int polled = 0; polled < most; polled++) {
+        for (int polled = 0; polled < max; polled++) {
             Optional<StoredInstance> next = leases.poll(nowNanos);
             if (next.isEmpty()) {
                 break;
@@ -63,13 +63,13 @@ final class LeaseTable {
                 ended++; // leases in their grace period were counted when it began
             }
         }
-        boolean hold = preservation.shouldPause(ended, leases.size() + lapsed.size(), nowNanos);
-        expiryPaused = hold;
-        if (hold) {
+        boolean paused = preservation.shouldPause(ended, leases.size() + lapsed.size(), nowNanos);
+        expiryPaused = paused;
+        if (paused) {
             return List.of();
         }
-        List<StoredInstance> due = new ArrayList<>(Math.min(most, lapsed.size()));
-        for (Iterator<StoredInstance> all = lapsed.iterator(); all.hasNext() && due.size() < most; ) {
+        List<StoredInstance> due = new ArrayList<>(Math.min(max, lapsed.size()));
+        for (Iterator<StoredInstance> all = lapsed.iterator(); all.hasNext() && due.size() < max; ) {
             due.add(all.next());
         }
         return due;

@@ -31,8 +31,8 @@ public record LeaseTerms(
         }
     }
 
-    int clampedMillis(Optional<Duration> asked) {
-        Duration lease = asked.orElse(leaseDefault);
+    int clampedMillis(Optional<Duration> requested) {
+        Duration lease = requested.orElse(leaseDefault);
         if (lease.compareTo(leaseMin) < 0) {
             lease = leaseMin;
         } else if (lease.compareTo(leaseMax) > 0) {

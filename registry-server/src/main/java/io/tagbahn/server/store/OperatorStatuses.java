@@ -27,10 +27,10 @@ final class OperatorStatuses {
 
     private record Cleared(long version, long untilEpochMillis) {}
 
-    OperatorStatuses(int countMax, long keptMillis, long takenBackMillis) {
+    OperatorStatuses(int countMax, long retentionMillis, long clearedRetentionMillis) {
         this.countMax = countMax;
-        this.retentionMillis = keptMillis;
-        this.clearedRetentionMillis = takenBackMillis;
+        this.retentionMillis = retentionMillis;
+        this.clearedRetentionMillis = clearedRetentionMillis;
     }
 
     /** Increases with every change. */
@@ -51,9 +51,11 @@ final class OperatorStatuses {
      * Loads persisted overrides, all of them even if the limit has been lowered since. Instances that were registered
      * when the overrides were saved count as last seen now.
      */
-    void restore(List<OperatorStatus> kept, long epochMillis) {
-        for (OperatorStatus word : kept) {
-            overrides.put(word.id(), word.goneSince(word.goneSinceEpochMillis().orElse(epochMillis)));
+    void restore(List<OperatorStatus> persisted, long epochMillis) {
+        for (OperatorStatus override : persisted) {
+            overrides.put(
+                    override.id(),
+                    override.goneSince(override.goneSinceEpochMillis().orElse(epochMillis)));
         }
         version++;
     }
@@ -63,18 +65,18 @@ final class OperatorStatuses {
     }
 
     InstanceStatus status(InstanceId id) {
-        OperatorStatus word = overrides.get(id);
-        return word == null ? InstanceStatus.UP : word.status();
+        OperatorStatus override = overrides.get(id);
+        return override == null ? InstanceStatus.UP : override.status();
     }
 
     /** Returns the newest override, with status UP if it was cleared. */
     StatusOverride newest(InstanceId id) {
-        OperatorStatus word = overrides.get(id);
-        if (word != null) {
-            return word.toOverride();
+        OperatorStatus override = overrides.get(id);
+        if (override != null) {
+            return override.toOverride();
         }
-        Cleared back = cleared.get(id);
-        return back == null ? StatusOverride.NONE : new StatusOverride(InstanceStatus.UP, "", back.version());
+        Cleared tombstone = cleared.get(id);
+        return tombstone == null ? StatusOverride.NONE : new StatusOverride(InstanceStatus.UP, "", tombstone.version());
     }
 
     /**
@@ -83,16 +85,16 @@ final class OperatorStatuses {
      * @return whether it was stored
      * @throws InvalidArgument if the limit on overrides is reached
      */
-    boolean set(InstanceId id, StatusOverride word, OptionalLong goneSinceEpochMillis, long epochMillis) {
-        if (word.version() <= newest(id).version()) {
+    boolean set(InstanceId id, StatusOverride override, OptionalLong goneSinceEpochMillis, long epochMillis) {
+        if (override.version() <= newest(id).version()) {
             return false;
         }
-        if (word.status() == InstanceStatus.UP) {
+        if (override.status() == InstanceStatus.UP) {
             if (overrides.remove(id) != null) {
                 version++;
             }
             cleared.remove(id);
-            cleared.put(id, new Cleared(word.version(), epochMillis + clearedRetentionMillis));
+            cleared.put(id, new Cleared(override.version(), epochMillis + clearedRetentionMillis));
             if (cleared.size() > countMax) {
                 cleared.remove(cleared.keySet().iterator().next());
                 evictions++;
@@ -105,36 +107,38 @@ final class OperatorStatuses {
                     "the limit of " + countMax + " status overrides is reached; set some instances back to UP");
         }
         cleared.remove(id);
-        overrides.put(id, new OperatorStatus(id, word.status(), word.reason(), word.version(), goneSinceEpochMillis));
+        overrides.put(
+                id,
+                new OperatorStatus(id, override.status(), override.reason(), override.version(), goneSinceEpochMillis));
         version++;
         return true;
     }
 
     void seen(InstanceId id) {
-        OperatorStatus word = overrides.get(id);
-        if (word != null && word.goneSinceEpochMillis().isPresent()) {
-            overrides.put(id, word.seen());
+        OperatorStatus override = overrides.get(id);
+        if (override != null && override.goneSinceEpochMillis().isPresent()) {
+            overrides.put(id, override.seen());
             version++;
         }
     }
 
     void gone(InstanceId id, long epochMillis) {
-        OperatorStatus word = overrides.get(id);
-        if (word != null) {
-            overrides.put(id, word.goneSince(epochMillis));
+        OperatorStatus override = overrides.get(id);
+        if (override != null) {
+            overrides.put(id, override.goneSince(epochMillis));
             version++;
         }
     }
 
     /** Discards expired tombstones, and the overrides of instances that have been absent for the retention time. */
     void forget(long epochMillis) {
-        if (cleared.values().removeIf(back -> back.untilEpochMillis() <= epochMillis)) {
+        if (cleared.values().removeIf(tombstone -> tombstone.untilEpochMillis() <= epochMillis)) {
             evictions++;
         }
         boolean forgotten = overrides
                 .values()
-                .removeIf(word -> word.goneSinceEpochMillis().isPresent()
-                        && epochMillis - word.goneSinceEpochMillis().getAsLong() > retentionMillis);
+                .removeIf(override -> override.goneSinceEpochMillis().isPresent()
+                        && epochMillis - override.goneSinceEpochMillis().getAsLong() > retentionMillis);
         if (forgotten) {
             evictions++;
             version++;

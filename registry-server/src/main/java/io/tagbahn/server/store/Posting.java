@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 sealed interface Posting permits StoredInstance, SharedPosting {
 
     /** Visits the instances that lookups may return. */
-    void forEachAvailable(Consumer<? super InstanceView> peers);
+    void forEachAvailable(Consumer<? super InstanceView> visitor);
 
     /** Returns this posting plus an instance that is not in it. Writer only, and only on the entry's newest posting. */
     Posting with(StoredInstance instance);

@@ -40,12 +40,12 @@ final class Postings {
      *
      * @return whether the entry exists
      */
-    boolean forEachAvailable(String entry, Consumer<? super InstanceView> peers) {
+    boolean forEachAvailable(String entry, Consumer<? super InstanceView> visitor) {
         Posting posting = byEntry.get(entry);
         if (posting == null) {
             return false;
         }
-        posting.forEachAvailable(peers);
+        posting.forEachAvailable(visitor);
         return true;
     }
 
@@ -82,8 +82,8 @@ final class Postings {
                 shared.add(entry);
             } else {
                 byEntry.put(entry, posting.with(instance));
-                String held = present.find(entry);
-                shared.add(held == null ? entry : held);
+                String canonical = present.find(entry);
+                shared.add(canonical == null ? entry : canonical);
             }
         }
         if (!added.isEmpty()) {

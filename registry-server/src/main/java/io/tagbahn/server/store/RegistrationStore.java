@@ -51,14 +51,14 @@ public final class RegistrationStore {
     private final ReplicaMerge merge;
     private boolean usesGracePeriod;
 
-    public RegistrationStore(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
-        this.state = new StoreState(limits, terms, guard);
+    public RegistrationStore(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
+        this.state = new StoreState(limits, leaseLimits, preservation);
         this.merge = new ReplicaMerge(state);
     }
 
     /** Creates a store without self-preservation. */
-    public RegistrationStore(StoreLimits limits, LeaseTerms terms) {
-        this(limits, terms, SelfPreservationConfig.off());
+    public RegistrationStore(StoreLimits limits, LeaseTerms leaseLimits) {
+        this(limits, leaseLimits, SelfPreservationConfig.off());
     }
 
     /** Sets the listener for entry changes. Call before the first write. */
@@ -98,21 +98,22 @@ public final class RegistrationStore {
         if (command.generation().isEmpty()) {
             return Math.max(newest + 1, now.epochMillis());
         }
-        long asked = command.generation().getAsLong();
-        if (asked < lowest) {
+        long requested = command.generation().getAsLong();
+        if (requested < lowest) {
             throw new StaleGeneration(
-                    "instance " + command.instance().id() + " is already at generation " + newest + ", got " + asked,
+                    "instance " + command.instance().id() + " is already at generation " + newest + ", got "
+                            + requested,
                     newest);
         }
-        return asked;
+        return requested;
     }
 
     private static void checkAhead(String field, long generation, Now now) {
-        long most = now.epochMillis() + GENERATION_AHEAD_MAX.toMillis();
-        if (generation > most) {
+        long max = now.epochMillis() + GENERATION_AHEAD_MAX.toMillis();
+        if (generation > max) {
             throw new InvalidArgument(
                     field,
-                    "must be between 1 and " + most
+                    "must be between 1 and " + max
                             + " (this node's clock plus five minutes, in milliseconds since 1970), got " + generation);
         }
     }
@@ -124,13 +125,13 @@ public final class RegistrationStore {
         List<String> removed = EntrySets.minus(before, entries);
         checkTags(entries.size() - 1);
         state.checkBytes(entries);
-        PostingDiff own = state.postingDiff(known, state.ownedOf(entries));
-        state.checkEntryLimit(own.added());
+        PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
+        state.checkEntryLimit(diff.added());
         if (known == null) {
             state.checkInstanceLimit();
         }
         StoredInstance stored = state.upsert(known, instance, newVerdict(known, instance, now), now);
-        state.record(stored, entries, own);
+        state.record(stored, entries, diff);
         stored.origin(ContentHash.of(instance, entries));
         return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
     }
@@ -163,11 +164,11 @@ public final class RegistrationStore {
             after = EntrySets.minus(before, removable);
             removed = EntrySets.minus(before, after);
         }
-        PostingDiff own = state.postingDiff(known, state.ownedOf(after));
+        PostingDiff diff = state.postingDiff(known, state.ownedOf(after));
         if (command.mode() == RegisterMode.ADD) {
-            state.checkEntryLimit(own.added());
+            state.checkEntryLimit(diff.added());
         }
-        state.record(known, after, own);
+        state.record(known, after, diff);
         int leaseMillis =
                 command.lease().isPresent() ? state.leaseLimits.clampedMillis(command.lease()) : known.leaseMillis();
         return grantLease(known, generation, leaseMillis, removed, now);
@@ -312,8 +313,8 @@ public final class RegistrationStore {
     }
 
     /** Loads persisted status overrides. Call before the first write. */
-    public void restore(List<OperatorStatus> kept, Now now) {
-        state.operatorStatuses.restore(kept, now.epochMillis());
+    public void restore(List<OperatorStatus> persisted, Now now) {
+        state.operatorStatuses.restore(persisted, now.epochMillis());
         state.operatorStatuses.forget(now.epochMillis());
     }
 
@@ -333,16 +334,16 @@ public final class RegistrationStore {
      * Sets the entries that this node owns. From now on records are posted under these only; existing postings under
      * other entries stay until they are {@linkplain #releasePosted released}.
      *
-     * @param asks whether there are other homes to ask; if so, a tick reports a lease as ending before it expires it
+     * @param hasOtherHomes whether there are other homes to ask; if so, a tick reports a lease as ending before it expires it
      */
-    public void own(Predicate<String> owned, boolean asks) {
+    public void own(Predicate<String> owned, boolean hasOtherHomes) {
         state.own(owned);
-        usesGracePeriod = asks;
+        usesGracePeriod = hasOtherHomes;
     }
 
     /** Like {@link #own} for all entries, as on a single node or in a cluster with no more members than replicas. */
-    public void ownAll(boolean asks) {
-        own(StoreState.ALL, asks);
+    public void ownAll(boolean hasOtherHomes) {
+        own(StoreState.ALL, hasOtherHomes);
     }
 
     /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
@@ -394,20 +395,20 @@ public final class RegistrationStore {
 
     /** Returns snapshots of a bucket's instances, sorted by id. Writer only. */
     public List<InstanceSnapshot> snapshots(int bucket, Optional<InstanceId> after, Now now) {
-        List<InstanceSnapshot> held = new ArrayList<>();
+        List<InstanceSnapshot> snapshots = new ArrayList<>();
         for (StoredInstance stored : state.sorted(bucket)) {
             if (after.isEmpty() || stored.id().compareTo(after.get()) > 0) {
-                held.add(state.snapshot(stored, now));
+                snapshots.add(state.snapshot(stored, now));
             }
         }
-        return held;
+        return snapshots;
     }
 
     /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. Writer only. */
     public void visitSnapshots(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
         for (StoredInstance stored : state.sorted(bucket)) {
-            boolean behind = after.isEmpty() || stored.id().compareTo(after.get()) > 0;
-            if (behind && !visitor.test(state.snapshot(stored, now))) {
+            boolean isAfter = after.isEmpty() || stored.id().compareTo(after.get()) > 0;
+            if (isAfter && !visitor.test(state.snapshot(stored, now))) {
                 return;
             }
         }
@@ -422,9 +423,9 @@ public final class RegistrationStore {
 
     /** Returns the tombstones of a bucket's removed instances, sorted by id. Writer only. */
     public List<Tombstone> tombstones(int bucket, Now now) {
-        List<Tombstone> gone = state.tombstones.sorted(bucket, now.nanos());
-        gone.removeIf(tombstone -> state.find(tombstone.id()) != null);
-        return gone;
+        List<Tombstone> tombstones = state.tombstones.sorted(bucket, now.nanos());
+        tombstones.removeIf(tombstone -> state.find(tombstone.id()) != null);
+        return tombstones;
     }
 
     /** Extends a lease that was renewed on another home. */
@@ -486,8 +487,8 @@ public final class RegistrationStore {
      *
      * @return whether any instance is registered under the entry, available or not
      */
-    public boolean forEachAvailable(String entry, Consumer<? super InstanceView> peers) {
-        return state.postings.forEachAvailable(entry, peers);
+    public boolean forEachAvailable(String entry, Consumer<? super InstanceView> visitor) {
+        return state.postings.forEachAvailable(entry, visitor);
     }
 
     /** Returns whether any instance is registered under the entry, available or not. */

@@ -29,8 +29,8 @@ final class ReplicaMerge {
 
     private final StoreState state;
 
-    ReplicaMerge(StoreState holdings) {
-        this.state = holdings;
+    ReplicaMerge(StoreState state) {
+        this.state = state;
     }
 
     ApplyOutcome apply(Change change, Now now) {
@@ -59,12 +59,12 @@ final class ReplicaMerge {
         List<String> entries = known != null && order == Order.SAME && known.isHome()
                 ? EntrySets.union(Arrays.asList(known.entries()), copy.entries())
                 : copy.entries();
-        PostingDiff own = state.postingDiff(known, state.ownedOf(entries));
-        checkLimits(known, own);
+        PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
+        checkLimits(known, diff);
         mergeOverride(copy.id(), copy.word(), known, now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
         StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
-        state.record(stored, entries, own);
+        state.record(stored, entries, diff);
         long left = Math.min(copy.leftMillis(), copy.leaseMillis());
         boolean wasHome = stored.isHome();
         if (order == Order.SAME && wasHome) {
@@ -104,25 +104,25 @@ final class ReplicaMerge {
             }
             return applied(copy.generation());
         }
-        PostingDiff reposting = state.postingDiff(known, entries);
-        checkLimits(known, reposting);
+        PostingDiff diff = state.postingDiff(known, entries);
+        checkLimits(known, diff);
         mergeOverride(copy.id(), copy.word(), known, now);
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
             state.dropRecord(known);
         }
         StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
-        state.postOnly(stored, reposting);
+        state.postOnly(stored, diff);
         stored.generation(copy.generation());
         stored.origin(copy.origin());
         return applied(copy.generation());
     }
 
-    private void checkLimits(@Nullable StoredInstance known, PostingDiff reposting) {
+    private void checkLimits(@Nullable StoredInstance known, PostingDiff diff) {
         if (known == null) {
             state.checkInstanceLimit();
         }
-        state.checkEntryLimit(reposting.added());
+        state.checkEntryLimit(diff.added());
     }
 
     private ApplyOutcome removal(Change.Removal removal, Now now) {
@@ -138,11 +138,11 @@ final class ReplicaMerge {
         if (known.generation() > removal.generation()) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
-        boolean goesOnHere = removal.ended()
+        boolean liveHere = removal.ended()
                 && known.isHome()
                 && known.generation() == removal.generation()
                 && state.leftMillis(known, now) > 0;
-        if (goesOnHere) {
+        if (liveHere) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
         List<String> removed = recorded(known);
@@ -171,8 +171,8 @@ final class ReplicaMerge {
         if (generation > gone) {
             return Order.NEWER;
         }
-        boolean leaseMayGoOn = generation == gone && state.tombstones.isEnded(instance.id(), now.nanos());
-        return leaseMayGoOn ? Order.NEWER : Order.GONE;
+        boolean leaseMayBeLive = generation == gone && state.tombstones.isEnded(instance.id(), now.nanos());
+        return leaseMayBeLive ? Order.NEWER : Order.GONE;
     }
 
     private ApplyOutcome rejected(Order order, InstanceId id, @Nullable StoredInstance known, Now now) {
@@ -185,9 +185,9 @@ final class ReplicaMerge {
                 state.tombstones.newest(id, now.nanos()));
     }
 
-    private void mergeOverride(InstanceId id, StatusOverride word, @Nullable StoredInstance known, Now now) {
-        if (word.version() == 0
-                || !state.operatorStatuses.set(id, word, StoreState.goneSince(known, now), now.epochMillis())) {
+    private void mergeOverride(InstanceId id, StatusOverride override, @Nullable StoredInstance known, Now now) {
+        if (override.version() == 0
+                || !state.operatorStatuses.set(id, override, StoreState.goneSince(known, now), now.epochMillis())) {
             return;
         }
         if (known != null) {

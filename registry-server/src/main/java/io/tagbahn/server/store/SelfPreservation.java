@@ -24,10 +24,10 @@ final class SelfPreservation {
     private int endedInWindowBefore;
     private boolean started;
 
-    SelfPreservation(SelfPreservationConfig terms) {
-        this.config = terms;
-        this.windowNanos = terms.window().toNanos();
-        this.pauseNanosMax = terms.hold().toNanos();
+    SelfPreservation(SelfPreservationConfig config) {
+        this.config = config;
+        this.windowNanos = config.window().toNanos();
+        this.pauseNanosMax = config.hold().toNanos();
     }
 
     /**

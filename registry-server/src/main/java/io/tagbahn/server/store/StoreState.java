@@ -40,16 +40,16 @@ final class StoreState {
     /** Incremented each time all instances are marked unconfirmed. */
     private int confirmationEpoch;
 
-    StoreState(StoreLimits limits, LeaseTerms terms, SelfPreservationConfig guard) {
+    StoreState(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.limits = limits;
-        this.leaseLimits = terms;
-        this.leases = new LeaseTable(guard);
+        this.leaseLimits = leaseLimits;
+        this.leases = new LeaseTable(preservation);
         this.tombstones =
-                new Tombstones(limits.tombstonesMax(), terms.tombstone().toNanos());
+                new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
         this.operatorStatuses = new OperatorStatuses(
                 limits.operatorStatusesMax(),
-                terms.operatorStatus().toMillis(),
-                terms.tombstone().toMillis());
+                leaseLimits.operatorStatus().toMillis(),
+                leaseLimits.tombstone().toMillis());
     }
 
     int instanceCount() {
@@ -208,14 +208,14 @@ final class StoreState {
     }
 
     /** Applies the change and returns the canonical strings of the posted entries. */
-    private String[] post(StoredInstance stored, PostingDiff reposting) {
+    private String[] post(StoredInstance stored, PostingDiff diff) {
         changed(stored);
-        if (reposting.isEmpty()) {
+        if (diff.isEmpty()) {
             return stored.posted();
         }
-        List<String> shared = postings.add(reposting.added(), stored);
-        postings.remove(reposting.removed(), stored);
-        return EntrySets.union(EntrySets.minus(reposting.before(), reposting.removed()), shared)
+        List<String> shared = postings.add(diff.added(), stored);
+        postings.remove(diff.removed(), stored);
+        return EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)
                 .toArray(String[]::new);
     }
 

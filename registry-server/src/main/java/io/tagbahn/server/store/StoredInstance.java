@@ -167,8 +167,8 @@ final class StoredInstance implements Posting {
         return confirmedAt;
     }
 
-    void confirmedAt(int doubt) {
-        confirmedAt = doubt;
+    void confirmedAt(int epoch) {
+        confirmedAt = epoch;
     }
 
     long expiresNanos() {
@@ -196,10 +196,10 @@ final class StoredInstance implements Posting {
     }
 
     @Override
-    public void forEachAvailable(Consumer<? super InstanceView> peers) {
-        InstanceView peer = view;
-        if (peer != null) {
-            peers.accept(peer);
+    public void forEachAvailable(Consumer<? super InstanceView> visitor) {
+        InstanceView current = view;
+        if (current != null) {
+            visitor.accept(current);
         }
     }
 

@@ -68,47 +68,45 @@ final class DeathVerification {
 
     void tick(long nowNanos) {
         Iterator<Map.Entry<String, Query>> all = queries.entrySet().iterator();
-        List<Long> over = new ArrayList<>();
+        List<Long> timedOut = new ArrayList<>();
         while (all.hasNext()) {
             Map.Entry<String, Query> entry = all.next();
-            Query question = entry.getValue();
-            if (question.atNanos > nowNanos) {
+            Query query = entry.getValue();
+            if (query.atNanos > nowNanos) {
                 continue;
             }
-            if (question.stream != 0) {
-                over.add(question.stream);
-            } else if (!question.due) {
+            if (query.stream != 0) {
+                timedOut.add(query.stream);
+            } else if (!query.due) {
                 all.remove();
             } else if (inFlight() < CONCURRENT_MAX) {
                 MemberEntry member = table.get(entry.getKey()).orElse(null);
                 if (member == null || !member.live()) {
                     all.remove();
                 } else {
-                    open(question, member, nowNanos);
+                    open(query, member, nowNanos);
                 }
             }
         }
-        for (long stream : over) {
+        for (long stream : timedOut) {
             outbox.add(new Effect.CloseStream(stream));
             failed(stream, nowNanos);
         }
     }
 
     private long inFlight() {
-        return queries.values().stream()
-                .filter(question -> question.stream != 0)
-                .count();
+        return queries.values().stream().filter(query -> query.stream != 0).count();
     }
 
-    private void open(Query question, MemberEntry member, long nowNanos) {
-        question.due = false;
-        question.stream = outbox.open(member.address(), new StreamMessage.DeathQuery(cluster, self.id()));
-        question.atNanos = nowNanos + timeoutNanos;
+    private void open(Query query, MemberEntry member, long nowNanos) {
+        query.due = false;
+        query.stream = outbox.open(member.address(), new StreamMessage.DeathQuery(cluster, self.id()));
+        query.atNanos = nowNanos + timeoutNanos;
     }
 
     /** Returns whether the stream belongs to a verification. */
     boolean ownsStream(long stream) {
-        return stream != 0 && queries.values().stream().anyMatch(question -> question.stream == stream);
+        return stream != 0 && queries.values().stream().anyMatch(query -> query.stream == stream);
     }
 
     /**
@@ -117,28 +115,28 @@ final class DeathVerification {
      */
     OptionalLong answered(long stream, StreamMessage reply, long nowNanos) {
         outbox.add(new Effect.CloseStream(stream));
-        if (!(reply instanceof StreamMessage.DeathReply answer)) {
+        if (!(reply instanceof StreamMessage.DeathReply response)) {
             failed(stream, nowNanos);
             return OptionalLong.empty();
         }
-        for (Query question : queries.values()) {
-            if (question.stream == stream) {
-                question.stream = 0;
-                question.failures = 0;
-                question.atNanos = nowNanos + QUERY_INTERVAL.toNanos();
+        for (Query query : queries.values()) {
+            if (query.stream == stream) {
+                query.stream = 0;
+                query.failures = 0;
+                query.atNanos = nowNanos + QUERY_INTERVAL.toNanos();
             }
         }
-        return answer.incarnation();
+        return response.incarnation();
     }
 
     /** Handles a failed stream and returns whether it belonged to a verification. */
     boolean failed(long stream, long nowNanos) {
-        for (Query question : queries.values()) {
-            if (stream != 0 && question.stream == stream) {
-                question.stream = 0;
-                question.failures = Math.min(FAILURES_MAX, question.failures + 1);
-                question.due |= question.failures < FAILURES_MAX;
-                question.atNanos = nowNanos + (QUERY_INTERVAL.toNanos() << question.failures);
+        for (Query query : queries.values()) {
+            if (stream != 0 && query.stream == stream) {
+                query.stream = 0;
+                query.failures = Math.min(FAILURES_MAX, query.failures + 1);
+                query.due |= query.failures < FAILURES_MAX;
+                query.atNanos = nowNanos + (QUERY_INTERVAL.toNanos() << query.failures);
                 return true;
             }
         }
@@ -147,10 +145,10 @@ final class DeathVerification {
 
     long nextNanos() {
         long next = Long.MAX_VALUE;
-        boolean room = inFlight() < CONCURRENT_MAX;
-        for (Query question : queries.values()) {
-            if (room || question.stream != 0) {
-                next = Math.min(next, question.atNanos);
+        boolean hasCapacity = inFlight() < CONCURRENT_MAX;
+        for (Query query : queries.values()) {
+            if (hasCapacity || query.stream != 0) {
+                next = Math.min(next, query.atNanos);
             }
         }
         return next;

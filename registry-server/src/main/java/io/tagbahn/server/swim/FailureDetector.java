@@ -68,7 +68,7 @@ final class FailureDetector {
             MemberTable table,
             Outbox outbox,
             LocalHealth health,
-            PendingWork wishes,
+            PendingWork pending,
             RandomGenerator random,
             Counters counters) {
         this.swim = swim;
@@ -77,7 +77,7 @@ final class FailureDetector {
         this.table = table;
         this.outbox = outbox;
         this.health = health;
-        this.pending = wishes;
+        this.pending = pending;
         this.random = random;
         this.counters = counters;
     }

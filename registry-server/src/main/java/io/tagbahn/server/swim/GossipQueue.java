@@ -72,12 +72,12 @@ final class GossipQueue {
     List<byte[]> take(int bytes, int transmitsMax) {
         List<Item> taken = new ArrayList<>();
         int rest = bytes;
-        int misfits = 0;
+        int skips = 0;
         for (Item item : items) {
             if (item.encoded().length <= rest) {
                 taken.add(item);
                 rest -= item.encoded().length;
-            } else if (++misfits == SKIPS_MAX) {
+            } else if (++skips == SKIPS_MAX) {
                 break; // Searching further costs more than the remaining space is worth.
             }
         }

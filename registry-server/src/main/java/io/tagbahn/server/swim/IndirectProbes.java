@@ -48,13 +48,13 @@ final class IndirectProbes {
         if (nextNanos() > nowNanos) {
             return;
         }
-        List<Long> over = new ArrayList<>();
+        List<Long> timedOut = new ArrayList<>();
         relays.forEach((seq, relay) -> {
             if (relay.nackAtNanos() <= nowNanos) {
-                over.add(seq);
+                timedOut.add(seq);
             }
         });
-        for (long seq : over) {
+        for (long seq : timedOut) {
             Relay relay = relays.remove(seq);
             if (relay != null) {
                 outbox.send(relay.requester(), new Message.Nack(relay.seq()));

@@ -45,14 +45,14 @@ final class Joiner {
             List<String> seeds,
             List<HostPort> remembered,
             Outbox outbox,
-            PendingWork wishes,
+            PendingWork pending,
             RandomGenerator random) {
         this.config = config;
         this.self = self;
         this.seeds = List.copyOf(seeds);
         this.remembered = List.copyOf(remembered);
         this.outbox = outbox;
-        this.pending = wishes;
+        this.pending = pending;
         this.random = random;
         this.backoffNanos = config.retryMin().toNanos();
     }

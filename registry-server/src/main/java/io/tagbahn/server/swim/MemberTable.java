@@ -106,24 +106,24 @@ final class MemberTable {
     }
 
     /** Picks up to {@code count} distinct live members at random. */
-    List<MemberEntry> sample(int count, Predicate<MemberEntry> fit) {
-        List<MemberEntry> drawn = new ArrayList<>(count);
+    List<MemberEntry> sample(int count, Predicate<MemberEntry> eligible) {
+        List<MemberEntry> sampled = new ArrayList<>(count);
         int size = liveList.size();
         if (size <= 3 * count) {
             List<MemberEntry> rest = new ArrayList<>(liveList);
-            rest.removeIf(fit.negate());
-            while (drawn.size() < count && !rest.isEmpty()) {
-                drawn.add(rest.remove(random.nextInt(rest.size())));
+            rest.removeIf(eligible.negate());
+            while (sampled.size() < count && !rest.isEmpty()) {
+                sampled.add(rest.remove(random.nextInt(rest.size())));
             }
-            return drawn;
+            return sampled;
         }
-        for (int tries = 0; tries < 8 * count && drawn.size() < count; tries++) {
+        for (int tries = 0; tries < 8 * count && sampled.size() < count; tries++) {
             MemberEntry entry = liveList.get(random.nextInt(size));
-            if (fit.test(entry) && !drawn.contains(entry)) {
-                drawn.add(entry);
+            if (eligible.test(entry) && !sampled.contains(entry)) {
+                sampled.add(entry);
             }
         }
-        return drawn;
+        return sampled;
     }
 
     /** Discards members that died or left before the given time. */

@@ -51,8 +51,8 @@ final class MembershipRules {
             GossipQueue gossip,
             Outbox outbox,
             LocalHealth health,
-            PendingWork wishes,
-            DeathVerification inquest,
+            PendingWork pending,
+            DeathVerification verification,
             RandomGenerator random,
             Counters counters) {
         this.config = config;
@@ -61,8 +61,8 @@ final class MembershipRules {
         this.gossip = gossip;
         this.outbox = outbox;
         this.health = health;
-        this.pending = wishes;
-        this.verification = inquest;
+        this.pending = pending;
+        this.verification = verification;
         this.random = random;
         this.counters = counters;
     }
@@ -156,12 +156,12 @@ final class MembershipRules {
     }
 
     private boolean hasCapacityFor(Claim.Alive claim) {
-        boolean room = table.liveCount() + 1 < config.membersMax();
-        if (!room) {
+        boolean hasCapacity = table.liveCount() + 1 < config.membersMax();
+        if (!hasCapacity) {
             counters.increment(SwimCounter.MEMBERS_REFUSED);
             log.debug("member limit reached; ignoring member {}", claim.subject());
         }
-        return room;
+        return hasCapacity;
     }
 
     private void admit(Claim.Alive claim, long nowNanos) {
@@ -266,15 +266,15 @@ final class MembershipRules {
     }
 
     private void confirm(MemberEntry entry, Suspicion suspicion, Claim.Suspect claim) {
-        boolean news = suspicion.confirm(claim.accuser());
+        boolean changed = suspicion.confirm(claim.accuser());
         Evidence evidence = suspicion.evidence();
         if (claim.evidence().compareTo(evidence) > 0) {
-            news = true;
+            changed = true;
             evidence = claim.evidence();
             SuspicionConfig times = config.suspicion();
             suspicion.strengthen(evidence, times.minNanos(members(), evidence), times.maxNanos(members(), evidence));
         }
-        if (news) {
+        if (changed) {
             gossip.put(new Claim.Suspect(entry.id(), entry.incarnation, claim.accuser(), evidence));
         }
     }

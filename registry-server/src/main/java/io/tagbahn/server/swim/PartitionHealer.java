@@ -37,17 +37,17 @@ final class PartitionHealer {
             HealConfig config,
             LocalMember self,
             MemberTable table,
-            MembershipRules ledger,
+            MembershipRules rules,
             Outbox outbox,
-            PendingWork wishes,
+            PendingWork pending,
             List<String> seeds,
             RandomGenerator random) {
         this.config = config;
         this.self = self;
         this.table = table;
-        this.rules = ledger;
+        this.rules = rules;
         this.outbox = outbox;
-        this.pending = wishes;
+        this.pending = pending;
         this.seeds = List.copyOf(seeds);
         this.random = random;
     }
@@ -109,11 +109,11 @@ final class PartitionHealer {
 
     /** Starts an exchange with a seed that is not a live member, as it may be on the other side of a partition. */
     void seedsResolved(List<HostPort> addresses) {
-        List<HostPort> strangers = new ArrayList<>(addresses);
-        strangers.removeIf(address ->
+        List<HostPort> unknown = new ArrayList<>(addresses);
+        unknown.removeIf(address ->
                 address.equals(self.node().gossip()) || table.liveAt(address).isPresent());
-        if (!strangers.isEmpty()) {
-            pending.exchange(strangers.get(random.nextInt(strangers.size())));
+        if (!unknown.isEmpty()) {
+            pending.exchange(unknown.get(random.nextInt(unknown.size())));
         }
     }
 
@@ -122,9 +122,9 @@ final class PartitionHealer {
             return; // An empty list must not overwrite the addresses of a cluster that is only unreachable.
         }
         peersVersion = rules.version();
-        List<MemberEntry> kept = new ArrayList<>(table.live());
-        Shuffle.shuffle(kept, random);
-        outbox.add(new Effect.PersistPeers(kept.stream()
+        List<MemberEntry> peers = new ArrayList<>(table.live());
+        Shuffle.shuffle(peers, random);
+        outbox.add(new Effect.PersistPeers(peers.stream()
                 .limit(PERSISTED_PEERS_MAX)
                 .map(MemberEntry::address)
                 .toList()));

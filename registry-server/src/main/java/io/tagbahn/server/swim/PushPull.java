@@ -45,18 +45,18 @@ final class PushPull {
             SwimConfig config,
             LocalMember self,
             MemberTable table,
-            MembershipRules ledger,
+            MembershipRules rules,
             Outbox outbox,
-            PendingWork wishes,
+            PendingWork pending,
             Joiner joiner,
             RandomGenerator random,
             Counters counters) {
         this.config = config;
         this.self = self;
         this.table = table;
-        this.rules = ledger;
+        this.rules = rules;
         this.outbox = outbox;
-        this.pending = wishes;
+        this.pending = pending;
         this.joiner = joiner;
         this.random = random;
         this.counters = counters;
@@ -67,13 +67,13 @@ final class PushPull {
     }
 
     void tick(long nowNanos) {
-        List<Long> over = new ArrayList<>();
+        List<Long> timedOut = new ArrayList<>();
         inFlight.forEach((stream, exchange) -> {
             if (exchange.untilNanos() <= nowNanos) {
-                over.add(stream);
+                timedOut.add(stream);
             }
         });
-        for (long stream : over) {
+        for (long stream : timedOut) {
             outbox.add(new Effect.CloseStream(stream));
             failed(stream, StreamFailure.OTHER);
         }
@@ -128,12 +128,12 @@ final class PushPull {
         } else if (message instanceof StreamMessage.StreamPing ping
                 && ping.target().equals(self.id())) {
             outbox.reply(new StreamMessage.StreamAck(config.cluster(), self.id()));
-        } else if (message instanceof StreamMessage.DeathQuery question) {
-            long heldDeadUpTo = table.get(question.sender())
+        } else if (message instanceof StreamMessage.DeathQuery query) {
+            long declaredDeadUpTo = table.get(query.sender())
                     .map(entry -> entry.declaredDeadUpTo)
                     .orElse(-1L);
             outbox.reply(new StreamMessage.DeathReply(
-                    config.cluster(), heldDeadUpTo < 0 ? OptionalLong.empty() : OptionalLong.of(heldDeadUpTo)));
+                    config.cluster(), declaredDeadUpTo < 0 ? OptionalLong.empty() : OptionalLong.of(declaredDeadUpTo)));
         }
     }
 
@@ -143,14 +143,14 @@ final class PushPull {
             sameIdentity(requester, request.joining());
             return;
         }
-        MemberEntry held = table.get(requester.subject()).orElse(null);
-        if (held != null
-                && held.live()
-                && !held.address().equals(requester.node().gossip())) {
+        MemberEntry known = table.get(requester.subject()).orElse(null);
+        if (known != null
+                && known.live()
+                && !known.address().equals(requester.node().gossip())) {
             counters.increment(SwimCounter.IDENTITIES_REFUSED);
-            pending.probe(held.id());
+            pending.probe(known.id());
             outbox.reply(
-                    new StreamMessage.Taken(config.cluster(), new Claim.Alive(held.node, held.incarnation), false));
+                    new StreamMessage.Taken(config.cluster(), new Claim.Alive(known.node, known.incarnation), false));
             return;
         }
         rules.alive(requester, Optional.empty(), nowNanos);
@@ -204,13 +204,13 @@ final class PushPull {
         if (exchange == null) {
             return false;
         }
-        if (reply instanceof StreamMessage.FullState whole
-                && !whole.self().subject().equals(self.id())) {
-            String sender = whole.self().subject();
-            rules.alive(whole.self(), Optional.empty(), nowNanos);
-            rules.mergeReply(whole.entries(), sender, exchange.to(), nowNanos);
-            joiner.onContact(exchange.to(), whole.joining());
-            List<StateEntry> lacking = lacking(whole);
+        if (reply instanceof StreamMessage.FullState fullState
+                && !fullState.self().subject().equals(self.id())) {
+            String sender = fullState.self().subject();
+            rules.alive(fullState.self(), Optional.empty(), nowNanos);
+            rules.mergeReply(fullState.entries(), sender, exchange.to(), nowNanos);
+            joiner.onContact(exchange.to(), fullState.joining());
+            List<StateEntry> lacking = lacking(fullState);
             if (!lacking.isEmpty()) {
                 outbox.push(stream, new StreamMessage.Push(config.cluster(), self.claim(), self.joining(), lacking));
                 return true;
@@ -250,13 +250,13 @@ final class PushPull {
         return entries;
     }
 
-    private List<StateEntry> lacking(StreamMessage.FullState whole) {
+    private List<StateEntry> lacking(StreamMessage.FullState fullState) {
         Map<String, StateEntry> theirs = new HashMap<>();
-        whole.entries().forEach(entry -> theirs.put(entry.node().id(), entry));
+        fullState.entries().forEach(entry -> theirs.put(entry.node().id(), entry));
         List<StateEntry> lacking = new ArrayList<>(list());
         lacking.removeIf(ours -> {
             StateEntry their = theirs.get(ours.node().id());
-            return ours.node().id().equals(whole.self().subject())
+            return ours.node().id().equals(fullState.self().subject())
                     || (their != null && !newer(ours.incarnation(), ours.state(), their));
         });
         StateEntry me = theirs.get(self.id());
@@ -278,7 +278,7 @@ final class PushPull {
         for (Exchange exchange : inFlight.values()) {
             next = Math.min(next, exchange.untilNanos());
         }
-        boolean room = inFlight.size() < config.exchange().concurrentMax();
-        return room && pending.hasExchange() ? 0 : next;
+        boolean hasCapacity = inFlight.size() < config.exchange().concurrentMax();
+        return hasCapacity && pending.hasExchange() ? 0 : next;
     }
 }

@@ -41,9 +41,11 @@ final class StreamCodec {
                     .field(DIGEST, request.digest() & Long.MAX_VALUE);
         } else if (message instanceof StreamMessage.Same same) {
             out.octet(SAME).field(SELF, RecordCodec.encode(same.self())).field(JOINING, same.joining() ? 1 : 0);
-        } else if (message instanceof StreamMessage.FullState whole) {
-            out.octet(FULL_STATE).field(SELF, RecordCodec.encode(whole.self())).field(JOINING, whole.joining() ? 1 : 0);
-            entries(out, whole.entries());
+        } else if (message instanceof StreamMessage.FullState fullState) {
+            out.octet(FULL_STATE)
+                    .field(SELF, RecordCodec.encode(fullState.self()))
+                    .field(JOINING, fullState.joining() ? 1 : 0);
+            entries(out, fullState.entries());
         } else if (message instanceof StreamMessage.Push push) {
             out.octet(PUSH).field(SELF, RecordCodec.encode(push.self())).field(JOINING, push.joining() ? 1 : 0);
             entries(out, push.entries());
@@ -53,12 +55,12 @@ final class StreamCodec {
             out.octet(PING).field(SENDER, ping.sender()).field(TARGET, ping.target());
         } else if (message instanceof StreamMessage.StreamAck ack) {
             out.octet(ACK).field(TARGET, ack.target());
-        } else if (message instanceof StreamMessage.DeathQuery question) {
-            out.octet(DEATH_QUERY).field(SENDER, question.sender());
-        } else if (message instanceof StreamMessage.DeathReply answer) {
+        } else if (message instanceof StreamMessage.DeathQuery query) {
+            out.octet(DEATH_QUERY).field(SENDER, query.sender());
+        } else if (message instanceof StreamMessage.DeathReply reply) {
             out.octet(DEATH_REPLY);
-            if (answer.incarnation().isPresent()) {
-                out.field(DECLARED_DEAD, answer.incarnation().getAsLong());
+            if (reply.incarnation().isPresent()) {
+                out.field(DECLARED_DEAD, reply.incarnation().getAsLong());
             }
         } else {
             throw new IllegalArgumentException("cannot encode " + message);

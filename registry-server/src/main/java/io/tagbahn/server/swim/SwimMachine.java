@@ -102,8 +102,8 @@ public final class SwimMachine {
         if (self.phase() == LocalMember.Phase.STOPPED) {
             return flushEffects();
         }
-        for (FailedProbe verdict : detector.tick(nowNanos)) {
-            rules.accuse(verdict.target(), verdict.evidence(), nowNanos);
+        for (FailedProbe probe : detector.tick(nowNanos)) {
+            rules.accuse(probe.target(), probe.evidence(), nowNanos);
         }
         relays.tick(nowNanos);
         rules.expire(nowNanos);
@@ -297,18 +297,18 @@ public final class SwimMachine {
         long interval = config.gossip().interval().toNanos();
         gossipAtNanos = nowNanos + interval;
         if (!gossip.isEmpty()) {
-            List<MemberEntry> told =
+            List<MemberEntry> targets =
                     new ArrayList<>(table.sample(config.gossip().fanout(), entry -> true));
             long since = nowNanos - config.gossip().toDead().toNanos();
             for (MemberEntry entry : table.gone()) {
-                if (told.size() == config.gossip().fanout()) {
+                if (targets.size() == config.gossip().fanout()) {
                     break;
                 }
                 if (entry.state == MemberState.DEAD && entry.sinceNanos > since) {
-                    told.add(entry);
+                    targets.add(entry);
                 }
             }
-            for (MemberEntry entry : told) {
+            for (MemberEntry entry : targets) {
                 if (!gossip.isEmpty()) {
                     outbox.send(entry.address());
                 }
@@ -358,8 +358,8 @@ public final class SwimMachine {
             next = Math.min(next, joiner.nextNanos());
             next = Math.min(next, healer.nextNanos());
         }
-        boolean news = !gossip.isEmpty() || self.phase() == LocalMember.Phase.LEAVING;
-        return news ? Math.min(next, gossipAtNanos) : next;
+        boolean hasGossip = !gossip.isEmpty() || self.phase() == LocalMember.Phase.LEAVING;
+        return hasGossip ? Math.min(next, gossipAtNanos) : next;
     }
 
     /** Returns when {@link #tick} is next due, on the driver's clock; an hour ahead if nothing is scheduled. */

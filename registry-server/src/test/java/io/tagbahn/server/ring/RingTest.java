@@ -165,7 +165,7 @@ class RingTest {
     void wrongValuesAreNamed() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Ring.empty(0))
-                .withMessageContaining("pointsUsual must be between 1 and 65536, got 0");
+                .withMessageContaining("basePoints must be between 1 and 65536, got 0");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RingMember("a", Optional.empty(), 0))
                 .withMessageContaining("weight must be between 1 and 10000, got 0");
