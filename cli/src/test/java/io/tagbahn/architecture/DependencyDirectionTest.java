@@ -420,6 +420,22 @@ final class DependencyDirectionTest {
             .resideInAnyPackage("io.tagbahn.rpc", WIRE, THRIFT);
 
     @ArchTest
+    static final ArchRule netDoesNotKnowTheCodec = noClasses()
+            .that()
+            .resideInAPackage(NET)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(CODEC);
+
+    @ArchTest
+    static final ArchRule concurrentKnowsNeitherNetNorTheCodec = noClasses()
+            .that()
+            .resideInAPackage(CONCURRENT)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(NET, CODEC);
+
+    @ArchTest
     static final ArchRule commandLinePackagesDependDownwards = downwards(
             "io.tagbahn.cli", List.of(Set.of("bench"), Set.of("command"), Set.of("terms"), Set.of("console")));
 
