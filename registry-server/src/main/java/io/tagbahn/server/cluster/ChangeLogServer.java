@@ -20,14 +20,14 @@ final class ChangeLogServer {
     private static final Duration WAKE_AFTER = Duration.ofMillis(10);
 
     private final ChangeLogs changes;
-    private final Ownership state;
+    private final Ownership ownership;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
     ChangeLogServer(ChangeLogs changes, Ownership state, Scheduler timer, LongSupplier ticker) {
         this.changes = changes;
-        this.state = state;
+        this.ownership = state;
         this.timer = timer;
         this.ticker = ticker;
     }
@@ -46,35 +46,35 @@ final class ChangeLogServer {
 
         ChangeLogs.Read read = changes.read(log, since, limit);
         long untilNanos = ticker.getAsLong() + wait.toNanos();
-        if (isWorthTelling(read, since) || wait.isZero()) {
-            return CompletableFuture.completedFuture(told(read));
+        if (hasNews(read, since) || wait.isZero()) {
+            return CompletableFuture.completedFuture(response(read));
         }
-        return awaited(log, since, limit, untilNanos);
+        return await(log, since, limit, untilNanos);
     }
 
-    private static boolean isWorthTelling(ChangeLogs.Read read, Optional<LogPosition> since) {
+    private static boolean hasNews(ChangeLogs.Read read, Optional<LogPosition> since) {
         return since.isEmpty() || read.reset() || !read.changes().isEmpty();
     }
 
-    private LoggedChanges told(ChangeLogs.Read read) {
-        return new LoggedChanges(state.node(), read.next(), read.reset(), read.changes());
+    private LoggedChanges response(ChangeLogs.Read read) {
+        return new LoggedChanges(ownership.status(), read.next(), read.reset(), read.changes());
     }
 
-    private CompletionStage<LoggedChanges> awaited(
+    private CompletionStage<LoggedChanges> await(
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, long untilNanos) {
 
         CompletableFuture<Boolean> woken = changes.next().toCompletableFuture();
         ChangeLogs.Read read = changes.read(log, since, limit); // catches changes made before the wait was registered
         long leftNanos = untilNanos - ticker.getAsLong();
-        if (isWorthTelling(read, since) || leftNanos <= 0) {
+        if (hasNews(read, since) || leftNanos <= 0) {
             changes.forget(woken);
-            return CompletableFuture.completedFuture(told(read));
+            return CompletableFuture.completedFuture(response(read));
         }
         Scheduler.Scheduled end = timer.after(Duration.ofNanos(leftNanos), () -> {
             changes.forget(woken);
             woken.complete(false);
         });
         return woken.whenComplete((more, error) -> end.cancel())
-                .thenCompose(more -> awaited(log, since, limit, untilNanos));
+                .thenCompose(more -> await(log, since, limit, untilNanos));
     }
 }

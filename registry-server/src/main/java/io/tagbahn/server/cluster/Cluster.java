@@ -52,20 +52,20 @@ public final class Cluster implements AutoCloseable {
 
     private final ClusterConfig config;
 
-    private final LocalStore replica;
+    private final LocalStore local;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
-    private final Ownership state;
+    private final Ownership ownership;
     private final ChangeLogs changeLogs;
     private final Replicas peers;
     private final Hints hints;
     private final WriteCoordinator coordinator;
-    private final AntiEntropySchedule repairs;
+    private final AntiEntropySchedule antiEntropy;
     private final HintedHandoff handoff;
     private final Decommission decommission;
-    private final HedgeDelay times = new HedgeDelay();
-    private final HotKeys hot;
+    private final HedgeDelay hedgeDelay = new HedgeDelay();
+    private final HotKeys hotKeys;
 
     /**
      * Wires the parts. Nothing runs until {@link #start}.
@@ -87,25 +87,25 @@ public final class Cluster implements AutoCloseable {
             RandomGenerator random) {
         this.config = config;
         this.changeLogs = changeLogs;
-        this.replica = replica;
+        this.local = replica;
         this.timer = timer;
         this.ticker = ticker;
         this.random = random;
-        this.hot = new HotKeys(config.hotPerSecond());
-        this.hints = new Hints(ClusterConfig.HINTS_PER_NODE_MAX, ClusterConfig.HINTS_KEPT.toNanos());
-        this.state = new Ownership(self, membership, config, replica, timer, ticker);
-        ChangeLogServer logServer = new ChangeLogServer(changeLogs, state, timer, ticker);
+        this.hotKeys = new HotKeys(config.hotPerSecond());
+        this.hints = new Hints(ClusterConfig.HINTS_PER_NODE_MAX, ClusterConfig.HINT_TTL.toNanos());
+        this.ownership = new Ownership(self, membership, config, replica, timer, ticker);
+        ChangeLogServer logServer = new ChangeLogServer(changeLogs, ownership, timer, ticker);
         changeLogs.onWakeNeeded(logServer::wakeSoon);
-        this.peers =
-                new Replicas(new InProcessReplica(self, replica, state, logServer, config.copyBytesMax()), connections);
+        this.peers = new Replicas(
+                new InProcessReplica(self, replica, ownership, logServer, config.copyBytesMax()), connections);
         CopyTransfer copying = new CopyTransfer(config.copyBytesMax());
-        this.coordinator =
-                new WriteCoordinator(replica, state, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
-        this.repairs = new AntiEntropySchedule(
-                new AntiEntropy(state, replica, peers, copying, ticker), config.repairInterval(), timer, random);
-        this.handoff = new HintedHandoff(hints, state, peers, config, timer, ticker);
-        this.decommission = new Decommission(state, membership, peers, config, ticker);
-        state.onReunion(repairs::reunited);
+        this.coordinator = new WriteCoordinator(
+                replica, ownership, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
+        this.antiEntropy = new AntiEntropySchedule(
+                new AntiEntropy(ownership, replica, peers, copying, ticker), config.repairInterval(), timer, random);
+        this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
+        this.decommission = new Decommission(ownership, membership, peers, config, ticker);
+        ownership.onPartitionHealed(antiEntropy::partitionHealed);
     }
 
     /**
@@ -115,26 +115,26 @@ public final class Cluster implements AutoCloseable {
      *     can serve reads; they must not block
      */
     public void start(List<BooleanSupplier> readiness) {
-        LeaseExpiry ends = new LeaseExpiry(replica, state, peers, hints, config.peerTimeout(), ticker);
-        replica.onExpiry(ends::accept);
-        state.start(
+        LeaseExpiry ends = new LeaseExpiry(local, ownership, peers, hints, config.peerTimeout(), ticker);
+        local.onExpiry(ends::accept);
+        ownership.start(
                 peers,
-                new StateTransfer(state, replica, peers, timer, ticker, random),
+                new StateTransfer(ownership, local, peers, timer, ticker, random),
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean));
         handoff.start();
-        repairs.start();
+        antiEntropy.start();
     }
 
-    public ClusterStats figures() {
+    public ClusterStats stats() {
         ClusterView view = view();
         return new ClusterStats(
-                view.nextRing().share(view.self()),
-                view.nextRing().members().size(),
+                view.pendingRing().share(view.self()),
+                view.pendingRing().members().size(),
                 !view.isStable(),
                 isReady(),
-                repairs.done(),
-                repairs.failed(),
-                repairs.copies(),
+                antiEntropy.done(),
+                antiEntropy.failed(),
+                antiEntropy.copies(),
                 hints.count());
     }
 
@@ -144,22 +144,22 @@ public final class Cluster implements AutoCloseable {
     }
 
     public ClusterView view() {
-        return state.view();
+        return ownership.view();
     }
 
     /** Returns true once this node has the data it owns and serves reads. */
     public boolean isReady() {
-        return view().isAlone() || state.isReady();
+        return view().isAlone() || ownership.isReady();
     }
 
     /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
-        return view().isAlone() && !state.isUnsure();
+        return view().isAlone() && !ownership.isDegraded();
     }
 
     /** Returns this node's ownership state, for the features that are built on the cluster. */
     public Ownership ownership() {
-        return state;
+        return ownership;
     }
 
     public WriteCoordinator coordinator() {
@@ -191,7 +191,7 @@ public final class Cluster implements AutoCloseable {
 
     private CompletionStage<LookupResult> find(
             List<String> entries, Set<String> preferred, ClusterView asked, long deadlineNanos) {
-        return HedgedLookup.of(entries, preferred, asked, peers, timer, times, hot, ticker, deadlineNanos);
+        return HedgedLookup.of(entries, preferred, asked, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
     }
 
     /** Lists up to {@code limit} entries with a prefix, in order, starting after a given entry. */
@@ -201,22 +201,22 @@ public final class Cluster implements AutoCloseable {
 
     /** Lists up to {@code limit} records from a cursor, ordered by bucket and instance id. */
     public CompletionStage<RecordList> records(ScanCursor from, int limit, long deadlineNanos) {
-        return new RecordReader(state, peers).page(from, limit, deadlineNanos);
+        return new RecordReader(ownership, peers).page(from, limit, deadlineNanos);
     }
 
     /** Returns the record of an instance, or empty if it is not registered. */
     public CompletionStage<Optional<Change.RecordCopy>> record(InstanceId id, long deadlineNanos) {
-        return new RecordReader(state, peers).of(id, deadlineNanos);
+        return new RecordReader(ownership, peers).of(id, deadlineNanos);
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */
     public CatalogReader catalog() {
-        return new CatalogReader(state, peers, changeLogs.readCharsMax());
+        return new CatalogReader(ownership, peers, changeLogs.readCharsMax());
     }
 
     /** Returns a feed of all changes that can affect a lookup. It is idle until it is requested. */
     public ChangeFeed feed(ChangeFeed.Listener listener) {
-        return new ChangeFeed(state, peers, config.peerTimeout(), timer, ticker, listener);
+        return new ChangeFeed(ownership, peers, config.peerTimeout(), timer, ticker, listener);
     }
 
     // ------------------------------------------------------------ shutdown
@@ -235,8 +235,8 @@ public final class Cluster implements AutoCloseable {
     public void close() {
         handoff.close();
         coordinator.close();
-        repairs.close();
-        state.close();
+        antiEntropy.close();
+        ownership.close();
         changeLogs.close();
         peers.close();
     }

@@ -29,7 +29,7 @@ public record ClusterConfig(
     /** Maximum hints queued for one unreachable node. */
     static final int HINTS_PER_NODE_MAX = 10_000;
 
-    static final Duration HINTS_KEPT = Duration.ofMinutes(5);
+    static final Duration HINT_TTL = Duration.ofMinutes(5);
 
     public static final Duration HEDGE_MIN = Duration.ofMillis(10);
     public static final Duration HEDGE_MAX = Duration.ofMillis(200);

@@ -6,7 +6,7 @@ package io.tagbahn.server.cluster;
  *
  * @param share this node's share of the ring, from 0 to 1
  * @param members nodes on the ring
- * @param isFilling whether a ring change is in progress
+ * @param isRebalancing whether a ring change is in progress
  * @param isReady whether this node has the data it owns
  * @param repairs anti-entropy rounds that completed
  * @param repairsFailed anti-entropy rounds that ended early
@@ -16,7 +16,7 @@ package io.tagbahn.server.cluster;
 public record ClusterStats(
         double share,
         int members,
-        boolean isFilling,
+        boolean isRebalancing,
         boolean isReady,
         long repairs,
         long repairsFailed,

@@ -48,19 +48,19 @@ import java.util.concurrent.CompletionStage;
 final class InProcessReplica implements Replica {
 
     /** Maximum instance digests in one anti-entropy response. Further buckets are left to the next round. */
-    private static final int HOLDINGS_MAX = 20_000;
+    private static final int DIGESTS_MAX = 20_000;
 
     private final String id;
-    private final LocalStore replica;
-    private final Ownership state;
+    private final LocalStore local;
+    private final Ownership ownership;
     private final ChangeLogServer changeLogs;
     private final int copyBytesMax;
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
     InProcessReplica(String id, LocalStore replica, Ownership state, ChangeLogServer changeLogs, int copyBytesMax) {
         this.id = id;
-        this.replica = replica;
-        this.state = state;
+        this.local = replica;
+        this.ownership = state;
         this.changeLogs = changeLogs;
         this.copyBytesMax = copyBytesMax;
     }
@@ -77,48 +77,50 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
-        return CompletableFuture.completedFuture(state.node());
+        return CompletableFuture.completedFuture(ownership.status());
     }
 
     @Override
-    public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
+    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
         if (decision instanceof WriteRequest.Registration registration) {
-            return replica.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
+            return local.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
                 RegisterResult granted = store.register(registration.command(), now);
-                return decided(granted.generation(), store.snapshot(decision.id(), now), granted.removed());
+                return writeResponse(granted.generation(), store.snapshot(decision.id(), now), granted.removed());
             });
         } else if (decision instanceof WriteRequest.Deregistration deregistration) {
-            return replica.write(decision.id(), 0, deadlineNanos, (store, now) -> {
+            return local.write(decision.id(), 0, deadlineNanos, (store, now) -> {
                 DeregisterResult done = store.deregister(deregistration.lease(), now);
                 return new WriteResponse(
-                        state.node(), done.generation(), done.known(), Optional.empty(), done.removed());
+                        ownership.status(), done.generation(), done.known(), Optional.empty(), done.removed());
             });
         } else if (decision instanceof WriteRequest.StatusChange change) {
-            return replica.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
+            return local.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
                     .thenApply(held ->
-                            decided(held.map(InstanceSnapshot::generation).orElse(0L), held, List.of()));
+                            writeResponse(held.map(InstanceSnapshot::generation).orElse(0L), held, List.of()));
         }
         throw new IllegalArgumentException("unknown write request " + decision);
     }
 
-    private WriteResponse decided(long generation, Optional<InstanceSnapshot> held, List<String> removed) {
+    private WriteResponse writeResponse(long generation, Optional<InstanceSnapshot> held, List<String> removed) {
         Optional<Change.RecordCopy> record = held.filter(InstanceSnapshot::home).map(ExpectedCopies::record);
-        return new WriteResponse(state.node(), generation, record.isPresent(), record, removed);
+        return new WriteResponse(ownership.status(), generation, record.isPresent(), record, removed);
     }
 
     @Override
     public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
-        return replica.take(changes, deadlineNanos).thenApply(outcomes -> new ApplyResponse(state.node(), outcomes));
+        return local.merge(changes, deadlineNanos)
+                .thenApply(outcomes -> new ApplyResponse(ownership.status(), outcomes));
     }
 
     @Override
     public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
-        return replica.heartbeat(leases, deadlineNanos).thenApply(result -> new RenewResponse(state.node(), result));
+        return local.heartbeat(leases, deadlineNanos)
+                .thenApply(result -> new RenewResponse(ownership.status(), result));
     }
 
     @Override
     public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
-        return replica.write(deadlineNanos, (store, now) -> {
+        return local.write(deadlineNanos, (store, now) -> {
             List<Long> left = new ArrayList<>(leases.size());
             for (LeaseRef lease : leases) {
                 left.add(store.snapshot(lease.instanceId(), now)
@@ -126,33 +128,34 @@ final class InProcessReplica implements Replica {
                         .map(InstanceSnapshot::leftMillis)
                         .orElse(LeaseTtlResponse.UNKNOWN));
             }
-            return new LeaseTtlResponse(state.node(), left);
+            return new LeaseTtlResponse(ownership.status(), left);
         });
     }
 
     @Override
     public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
-        Coverage coverage = state.coverage();
+        Coverage coverage = ownership.coverage();
         List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(entries.size());
         for (String entry : entries) {
             boolean whole = coverage.covers(entry);
             List<InstanceView> peers = new ArrayList<>(1);
-            replica.forEachPeer(entry, peers::add);
+            local.forEachInstance(entry, peers::add);
             // Check ownership after reading: an entry that this node no longer owns may have been dropped meanwhile.
-            found.add(new LookupResponse.Found<>(peers, whole && state.view().ownsForWrites(entry)));
+            found.add(
+                    new LookupResponse.Found<>(peers, whole && ownership.view().ownsForWrites(entry)));
         }
-        return CompletableFuture.completedFuture(new LookupResponse<>(state.node(), found));
+        return CompletableFuture.completedFuture(new LookupResponse<>(ownership.status(), found));
     }
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        ReplicaStatus node = state.node();
-        ClusterView view = state.view();
-        boolean check = state.mayHoldOthers();
+        ReplicaStatus node = ownership.status();
+        ClusterView view = ownership.view();
+        boolean check = ownership.mayStoreUnowned();
         List<String> entries = new ArrayList<>();
         boolean[] more = new boolean[1];
-        replica.visitEntries(prefix, after, entry -> {
+        local.visitEntries(prefix, after, entry -> {
             // Filter by all write rings: while views differ, the caller may use another ring than our current one.
             if (check && !view.ownsForWrites(entry)) {
                 return true;
@@ -168,18 +171,18 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
-        Optional<InvalidArgument> wrong = wrong(place);
+        Optional<InvalidArgument> wrong = invalid(place);
         if (wrong.isPresent()) {
             return CompletableFuture.failedFuture(wrong.get());
         }
-        ReplicaStatus node = state.node();
-        ClusterView view = state.view();
-        return replica.write(
+        ReplicaStatus node = ownership.status();
+        ClusterView view = ownership.view();
+        return local.write(
                 deadlineNanos,
                 (store, now) -> new RecordPage(id, view, among, limit, copyBytesMax).from(place, node, store, now));
     }
 
-    private static Optional<InvalidArgument> wrong(ScanCursor place) {
+    private static Optional<InvalidArgument> invalid(ScanCursor place) {
         return place.bucket() < 0 || place.bucket() >= Buckets.COUNT
                 ? Optional.of(new InvalidArgument(
                         "place", "bucket must be between 0 and " + (Buckets.COUNT - 1) + ", got " + place.bucket()))
@@ -188,24 +191,24 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
-        Optional<InvalidArgument> wrong = wrong(place);
+        Optional<InvalidArgument> wrong = invalid(place);
         if (wrong.isPresent()) {
             return CompletableFuture.failedFuture(wrong.get());
         }
-        CopyPages.Asked asked = asked(asker);
-        return replica.write(deadlineNanos, (store, now) -> CopyPages.page(asked, place, store, now));
+        CopyPages.Request asked = copyRequest(asker);
+        return local.write(deadlineNanos, (store, now) -> CopyPages.page(asked, place, store, now));
     }
 
-    private CopyPages.Asked asked(String asker) {
-        ReplicaStatus node = state.node();
-        ExpectedCopies shares = state.view().presentShares();
-        return new CopyPages.Asked(id, asker, node, state.view(), shares, copyBytesMax);
+    private CopyPages.Request copyRequest(String asker) {
+        ReplicaStatus node = ownership.status();
+        ExpectedCopies shares = ownership.view().neededCopies();
+        return new CopyPages.Request(id, asker, node, ownership.view(), shares, copyBytesMax);
     }
 
     @Override
     public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
-        CopyPages.Asked asked = asked(asker);
-        return replica.write(deadlineNanos, (store, now) -> CopyPages.of(asked, ids, store, now));
+        CopyPages.Request asked = copyRequest(asker);
+        return local.write(deadlineNanos, (store, now) -> CopyPages.of(asked, ids, store, now));
     }
 
     @Override
@@ -214,14 +217,14 @@ final class InProcessReplica implements Replica {
             return CompletableFuture.failedFuture(
                     new InvalidArgument("buckets", "must have " + Buckets.COUNT + " elements, got " + buckets.length));
         }
-        ReplicaStatus node = state.node();
-        Digests digests = state.view().digests();
+        ReplicaStatus node = ownership.status();
+        Digests digests = ownership.view().digests();
         ExpectedCopies shares = digests.copies();
         List<Integer> different = new ArrayList<>();
         List<InstanceDigest> holdings = new ArrayList<>();
         long[] bytes = new long[1];
-        long refusals = state.shortfall().refusals();
-        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+        long refusals = ownership.droppedCopies().rejections();
+        return local.walk(deadlineNanos, (store, bucket, now) -> {
                     List<InstanceDigest> here = new ArrayList<>();
                     digests.refresh(store, bucket, now);
                     long sum = digests.actual(asker, rank, bucket);
@@ -232,7 +235,7 @@ final class InProcessReplica implements Replica {
                             sum += ExpectedCopies.inBucket(holding);
                         }
                     }
-                    if (sum != buckets[bucket] && holdings.size() < HOLDINGS_MAX && bytes[0] < copyBytesMax) {
+                    if (sum != buckets[bucket] && holdings.size() < DIGESTS_MAX && bytes[0] < copyBytesMax) {
                         here.addAll(digests.actualInstances(asker, rank, bucket));
                         different.add(bucket);
                         holdings.addAll(here);
@@ -240,7 +243,7 @@ final class InProcessReplica implements Replica {
                     }
                 })
                 .thenApply(done -> {
-                    state.compared(asker, rank, refusals, different.isEmpty());
+                    ownership.compared(asker, rank, refusals, different.isEmpty());
                     return new CompareResponse(node, different, holdings);
                 });
     }

@@ -246,7 +246,7 @@ public final class Gossip implements Membership {
     }
 
     @Override
-    public void onTakenForDead(Runnable listener) {
+    public void onDeclaredDead(Runnable listener) {
         deathListeners.add(listener);
     }
 

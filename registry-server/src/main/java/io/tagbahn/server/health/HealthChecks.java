@@ -103,7 +103,7 @@ public final class HealthChecks {
                 CheckState known = all.get(instance.id());
                 if (known != null && known.instance.isCheckedAs(instance)) {
                     known.instance = instance;
-                    if (subject.verdict().standsOver(known.verdict)) {
+                    if (subject.verdict().supersedes(known.verdict)) {
                         known.adopt(subject.verdict());
                     }
                 } else {

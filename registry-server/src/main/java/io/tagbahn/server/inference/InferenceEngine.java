@@ -43,7 +43,7 @@ public final class InferenceEngine implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(InferenceEngine.class);
 
     /** Capacity of the query queue. Further queries are shed. */
-    private static final int QUESTIONS_WAITING_MAX = 2_000;
+    private static final int QUERIES_WAITING_MAX = 2_000;
     /** Capacity of the queue of ontology tasks. Further tasks are rejected. */
     private static final int DOCUMENTS_WAITING_MAX = 100;
 
@@ -54,13 +54,13 @@ public final class InferenceEngine implements AutoCloseable {
 
     private final Executor matchers;
     private final List<ExecutorService> threads;
-    private final OntologyRepository shelf;
+    private final OntologyRepository repository;
     private final LiveIndex index;
 
-    private final int answerBytesMax;
+    private final int responseBytesMax;
 
-    private final LongAdder questions = new LongAdder();
-    private final LongAdder questionsRefused = new LongAdder();
+    private final LongAdder queries = new LongAdder();
+    private final LongAdder queriesShed = new LongAdder();
     private final LongAdder compilations = new LongAdder();
     private final LongSupplier ticker;
     private volatile long compiledNanos;
@@ -75,7 +75,7 @@ public final class InferenceEngine implements AutoCloseable {
         this(
                 terms,
                 files,
-                threads("matcher", Math.min(THREADS_MAX, processors), QUESTIONS_WAITING_MAX),
+                threads("matcher", Math.min(THREADS_MAX, processors), QUERIES_WAITING_MAX),
                 threads("ontologies", 1, DOCUMENTS_WAITING_MAX),
                 answerBytesMax,
                 ticker);
@@ -121,12 +121,12 @@ public final class InferenceEngine implements AutoCloseable {
             LongSupplier ticker) {
         this.matchers = matchers;
         this.threads = threads;
-        this.shelf = new OntologyRepository(terms, files, shelving);
-        this.index = new LiveIndex(shelf.present().closure(), soon, matchers);
+        this.repository = new OntologyRepository(terms, files, shelving);
+        this.index = new LiveIndex(repository.present().closure(), soon, matchers);
 
-        this.answerBytesMax = answerBytesMax;
+        this.responseBytesMax = answerBytesMax;
         this.ticker = ticker;
-        shelf.onClosure(this::compile);
+        repository.onClosure(this::compile);
     }
 
     private void compile(Closure closure) {
@@ -136,11 +136,11 @@ public final class InferenceEngine implements AutoCloseable {
         compilations.increment();
     }
 
-    public InferenceStats figures() {
+    public InferenceStats stats() {
         return new InferenceStats(
-                shelf.present().ontologies().size(),
-                questions.sum(),
-                questionsRefused.sum(),
+                repository.present().ontologies().size(),
+                queries.sum(),
+                queriesShed.sum(),
                 matchers instanceof ThreadPoolExecutor pool ? pool.getQueue().size() : 0,
                 compilations.sum(),
                 compiledNanos);
@@ -162,7 +162,7 @@ public final class InferenceEngine implements AutoCloseable {
      * @throws java.io.UncheckedIOException if they cannot be listed
      */
     public void start() {
-        shelf.load().whenComplete((done, error) -> {
+        repository.load().whenComplete((done, error) -> {
             if (error != null) {
                 log.error("could not load the ontologies; this node cannot run inference", error);
             }
@@ -174,8 +174,8 @@ public final class InferenceEngine implements AutoCloseable {
         return index;
     }
 
-    public OntologyRepository shelf() {
-        return shelf;
+    public OntologyRepository repository() {
+        return repository;
     }
 
     /** Returns the closure that queries currently use. */
@@ -183,14 +183,14 @@ public final class InferenceEngine implements AutoCloseable {
         return index.closure();
     }
 
-    int answerBytesMax() {
-        return answerBytesMax;
+    int responseBytesMax() {
+        return responseBytesMax;
     }
 
     /** Runs work on the matching threads. Fails with {@link Overloaded} if their queue is full. */
     public <T> CompletionStage<T> submit(Supplier<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        questions.increment();
+        queries.increment();
         try {
             matchers.execute(() -> {
                 try {
@@ -204,9 +204,9 @@ public final class InferenceEngine implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException e) {
-            questionsRefused.increment();
+            queriesShed.increment();
             done.completeExceptionally(new Overloaded(
-                    "semantic query queue is full (" + QUESTIONS_WAITING_MAX + "); retry on another node",
+                    "semantic query queue is full (" + QUERIES_WAITING_MAX + "); retry on another node",
                     Signal.TRY_ELSEWHERE,
                     Optional.empty()));
         }
@@ -251,7 +251,7 @@ public final class InferenceEngine implements AutoCloseable {
     InvalidArgument tooLong() {
         return new InvalidArgument(
                 "limit",
-                "the response would exceed this node's limit of " + answerBytesMax + " bytes; request fewer matches");
+                "the response would exceed this node's limit of " + responseBytesMax + " bytes; request fewer matches");
     }
 
     @Override

@@ -30,18 +30,18 @@ public final class LiveIndex implements EntryListener {
     private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
 
     /** Maximum changes left for the next query. A larger backlog is applied in the background. */
-    private static final int NOTED_MAX = 512;
+    private static final int PENDING_MAX = 512;
 
     /** Journal length above which the writer itself compacts the journal into the pending changes. */
     static final int JOURNAL_MAX = 16_384;
 
     private final Executor soon;
     private final Executor executor;
-    private final Function<String, Tag> reading;
-    private final Object notes = new Object();
+    private final Function<String, Tag> parser;
+    private final Object journalLock = new Object();
     private final Object work = new Object();
     /** Entries added (true) or removed (false) since the index was built. Guarded by {@code notes}. */
-    private Map<String, Boolean> noted = new LinkedHashMap<>();
+    private Map<String, Boolean> pending = new LinkedHashMap<>();
 
     /** Later changes, in order. Guarded by {@code notes}. */
     private List<Step> journal = new ArrayList<>();
@@ -69,19 +69,19 @@ public final class LiveIndex implements EntryListener {
     /** @param reading parses an entry as a tag */
     LiveIndex(Closure closure, Executor soon, Executor executor, Function<String, Tag> reading) {
         this.soon = soon;
-        this.reading = reading;
+        this.parser = reading;
         this.index = TagIndex.empty(closure);
         this.executor = executor;
     }
 
     @Override
     public void added(List<String> entries) {
-        note(entries, true);
+        enqueue(entries, true);
     }
 
     @Override
     public void removed(List<String> entries) {
-        note(entries, false);
+        enqueue(entries, false);
     }
 
     @Override
@@ -89,18 +89,18 @@ public final class LiveIndex implements EntryListener {
         // The index holds no instances. They are looked up at query time.
     }
 
-    private void note(List<String> entries, boolean there) {
+    private void enqueue(List<String> entries, boolean there) {
         int count;
-        synchronized (notes) {
+        synchronized (journalLock) {
             journal.add(new Step(entries, there));
             journaled += entries.size();
             if (journaled > JOURNAL_MAX) {
-                replay(takeJournal(), noted);
+                replay(takeJournal(), pending);
             }
-            count = noted.size() + journaled;
+            count = pending.size() + journaled;
             behind = true;
         }
-        if (count > NOTED_MAX && !catchingUp) {
+        if (count > PENDING_MAX && !catchingUp) {
             catchingUp = true;
             soon.execute(this::catchUp);
         }
@@ -138,9 +138,9 @@ public final class LiveIndex implements EntryListener {
         synchronized (work) {
             Map<String, Boolean> changes;
             List<Step> steps;
-            synchronized (notes) {
-                changes = noted;
-                noted = new LinkedHashMap<>();
+            synchronized (journalLock) {
+                changes = pending;
+                pending = new LinkedHashMap<>();
                 steps = takeJournal();
             }
             replay(steps, changes);
@@ -150,8 +150,8 @@ public final class LiveIndex implements EntryListener {
                     since.putAll(changes);
                 }
             }
-            synchronized (notes) {
-                behind = !noted.isEmpty() || !journal.isEmpty();
+            synchronized (journalLock) {
+                behind = !pending.isEmpty() || !journal.isEmpty();
             }
             return index;
         }
@@ -166,9 +166,9 @@ public final class LiveIndex implements EntryListener {
             return next;
         } finally {
             if (!isDone) {
-                synchronized (notes) {
-                    noted.forEach(changes::put);
-                    noted = changes;
+                synchronized (journalLock) {
+                    pending.forEach(changes::put);
+                    pending = changes;
                 }
             }
         }
@@ -184,7 +184,7 @@ public final class LiveIndex implements EntryListener {
             try {
                 if (!there) {
                     removed.add(entry);
-                } else if (hasMeaning(entry)) {
+                } else if (isSemantic(entry)) {
                     added.add(entry);
                 }
             } catch (InvalidArgument e) {
@@ -194,8 +194,8 @@ public final class LiveIndex implements EntryListener {
         return index.withSpellings(added, removed);
     }
 
-    private boolean hasMeaning(String entry) {
-        Tag tag = reading.apply(entry);
+    private boolean isSemantic(String entry) {
+        Tag tag = parser.apply(entry);
         return !(tag instanceof ServiceName) && tag.spelling().equals(entry);
     }
 

@@ -33,9 +33,9 @@ public final class LocalMatcher implements InferencePeer {
 
     private static final int TEXT_BYTES = 8;
 
-    private final InferenceEngine meaning;
-    private final LocalStore replica;
-    private final Ownership state;
+    private final InferenceEngine engine;
+    private final LocalStore local;
+    private final Ownership ownership;
     private final BooleanSupplier ontologiesReady;
     private final LongSupplier ticker;
 
@@ -45,9 +45,9 @@ public final class LocalMatcher implements InferencePeer {
             Ownership state,
             BooleanSupplier ontologiesReady,
             LongSupplier ticker) {
-        this.meaning = meaning;
-        this.replica = replica;
-        this.state = state;
+        this.engine = meaning;
+        this.local = replica;
+        this.ownership = state;
         this.ontologiesReady = ontologiesReady;
         this.ticker = ticker;
     }
@@ -58,7 +58,7 @@ public final class LocalMatcher implements InferencePeer {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
-        return meaning.submit(() -> {
+        return engine.submit(() -> {
             if (deadlineNanos - ticker.getAsLong() <= 0) {
                 throw new Overloaded(
                         "the deadline passed in the semantic query queue", Signal.TRY_ELSEWHERE, Optional.empty());
@@ -69,11 +69,11 @@ public final class LocalMatcher implements InferencePeer {
 
     private MatchResponse<InstanceView> matched(MatchRequest question) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
-        Coverage coverage = state.coverage();
-        ReplicaStatus node = state.node();
-        ClusterView view = state.view();
-        boolean check = state.mayHoldOthers();
-        TagIndex index = meaning.index();
+        Coverage coverage = ownership.coverage();
+        ReplicaStatus node = ownership.status();
+        ClusterView view = ownership.view();
+        boolean check = ownership.mayStoreUnowned();
+        TagIndex index = engine.index();
         String version = index.closure().version();
         if (!question.accepts(version)) {
             return new MatchResponse<>(node, version, List.of(), List.of(), List.of());
@@ -86,13 +86,13 @@ public final class LocalMatcher implements InferencePeer {
                 return false;
             }
             List<InstanceView> peers = new ArrayList<>(1);
-            replica.forEachPeer(match.tag(), peers::add);
+            local.forEachInstance(match.tag(), peers::add);
             if (peers.isEmpty()) {
                 return false;
             }
             bytes[0] += bytes(match, peers);
-            if (bytes[0] > meaning.answerBytesMax()) {
-                throw meaning.tooLong();
+            if (bytes[0] > engine.responseBytesMax()) {
+                throw engine.tooLong();
             }
             found.add(new MatchResponse.Found<>(match, peers, coverage.covers(match.tag())));
             return true;

@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
  */
 final class SemanticLookup {
 
-    private static final Duration AGAIN = Duration.ofMillis(25);
+    private static final Duration RETRY = Duration.ofMillis(25);
     /** How long to retry while nodes use different ontologies. */
     private static final Duration DIFFERING_MAX = Duration.ofSeconds(2);
 
@@ -48,13 +48,13 @@ final class SemanticLookup {
             Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
 
     private final MatchQuery query;
-    private final InferenceEngine meaning;
-    private final Ownership state;
+    private final InferenceEngine engine;
+    private final Ownership ownership;
     private final PeerLookup<InferencePeer> peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final long deadlineNanos;
-    private final long patientUntilNanos;
+    private final long retryUntilNanos;
 
     SemanticLookup(
             MatchQuery query,
@@ -65,27 +65,27 @@ final class SemanticLookup {
             LongSupplier ticker,
             long deadlineNanos) {
         this.query = query;
-        this.meaning = meaning;
-        this.state = state;
+        this.engine = meaning;
+        this.ownership = state;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;
         this.deadlineNanos = deadlineNanos;
         long nowNanos = ticker.getAsLong();
-        this.patientUntilNanos = nowNanos + Math.min(DIFFERING_MAX.toNanos(), (deadlineNanos - nowNanos) / 2);
+        this.retryUntilNanos = nowNanos + Math.min(DIFFERING_MAX.toNanos(), (deadlineNanos - nowNanos) / 2);
     }
 
     CompletionStage<SemanticLookupResult> find() {
-        String version = meaning.closure().version();
+        String version = engine.closure().version();
         return ask(version).thenCompose(answers -> {
             Collection<MatchResponse<InstanceView>> all = answers.byNode().values();
             if (all.stream().allMatch(answer -> answer.ontologyVersion().equals(version))) {
                 return CompletableFuture.completedFuture(merged(answers, version, false));
             }
-            if (ticker.getAsLong() - patientUntilNanos < 0) {
+            if (ticker.getAsLong() - retryUntilNanos < 0) {
                 CompletableFuture<SemanticLookupResult> later = new CompletableFuture<>();
                 timer.after(
-                        AGAIN,
+                        RETRY,
                         () -> find().whenComplete((found, error) -> {
                             if (error == null) {
                                 later.complete(found);
@@ -99,10 +99,10 @@ final class SemanticLookup {
         });
     }
 
-    private CompletionStage<ScatterGather.Answers<MatchResponse<InstanceView>>> ask(String version) {
+    private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(String version) {
         MatchRequest question = new MatchRequest(query, version);
         return new ScatterGather<>(
-                        state.view(),
+                        ownership.view(),
                         peers,
                         peer -> peer.match(question, deadlineNanos),
                         MatchResponse<InstanceView>::node,
@@ -111,11 +111,11 @@ final class SemanticLookup {
     }
 
     private SemanticLookupResult merged(
-            ScatterGather.Answers<MatchResponse<InstanceView>> answers, String version, boolean mixed) {
+            ScatterGather.Responses<MatchResponse<InstanceView>> answers, String version, boolean mixed) {
         Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(answers.byNode());
-        if (!answers.whole().isEmpty()) {
+        if (!answers.complete().isEmpty()) {
             // A tag that only incomplete nodes report is a leftover.
-            counted.keySet().retainAll(answers.whole());
+            counted.keySet().retainAll(answers.complete());
         }
         Collection<MatchResponse<InstanceView>> all = counted.values();
         List<SemanticLookupResult.Found> found =
@@ -165,8 +165,8 @@ final class SemanticLookup {
     /** Merges two results for one tag. A complete result wins; two incomplete ones are united. */
     private static MatchResponse.Found<InstanceView> better(
             MatchResponse.Found<InstanceView> one, MatchResponse.Found<InstanceView> other) {
-        if (one.whole() || other.whole()) {
-            return one.whole() ? one : other;
+        if (one.complete() || other.complete()) {
+            return one.complete() ? one : other;
         }
         List<InstanceView> peers = new ArrayList<>(one.peers());
         Set<InstanceId> known = new HashSet<>();
@@ -184,8 +184,8 @@ final class SemanticLookup {
         for (SemanticLookupResult.Found each : found) {
             bytes += LocalMatcher.bytes(each.match(), each.peers());
         }
-        if (bytes > meaning.answerBytesMax()) {
-            throw meaning.tooLong();
+        if (bytes > engine.responseBytesMax()) {
+            throw engine.tooLong();
         }
     }
 }

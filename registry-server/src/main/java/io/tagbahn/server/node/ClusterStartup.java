@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * @param evicted runs if another live node takes over this node's id
  */
 record ClusterStartup(
-        NodeResources basis,
+        NodeResources resources,
         HostPort advertised,
         EventLoops loops,
         Optional<Tracing> tracing,
@@ -76,7 +76,7 @@ record ClusterStartup(
     private static final String INCARNATION = "incarnation";
     private static final String PEERS = "peers";
 
-    private static final String NO_PART =
+    private static final String STANDALONE_REASON =
             "the node requires tokens or listens on a non-loopback address, and its cluster port would "
                     + "be unauthenticated. Set cluster.keys-dir ('tagbahn keys init' creates the keys), or set "
                     + "cluster.plain=true if only trusted hosts can reach that port";
@@ -89,16 +89,16 @@ record ClusterStartup(
      *
      * @param joining replaces gossip as the source of the membership, if present
      */
-    void enter(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
-        Node.Sources sources = basis.sources();
+    void join(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
+        Node.Sources sources = resources.sources();
         Membership membership = membership(joining);
         ThreadScheduler timer =
                 opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
         RpcClientConfig links = links();
         PeerConnections<PeerClient> connections = new PeerConnections<>(member -> connect(member, membership, links));
         Cluster cluster = opened.add(new Cluster(
-                basis.id(),
-                basis.config().cluster(),
+                resources.id(),
+                resources.config().cluster(),
                 membership,
                 store,
                 changeLogs,
@@ -117,13 +117,13 @@ record ClusterStartup(
             LocalStore store,
             InferenceEngine engine,
             Scheduler timer) {
-        NodeConfig config = basis.config();
-        LongSupplier ticker = basis.sources().ticker();
-        RandomGenerator random = basis.sources().random();
+        NodeConfig config = resources.config();
+        LongSupplier ticker = resources.sources().ticker();
+        RandomGenerator random = resources.sources().random();
         Ownership ownership = cluster.ownership();
 
         OntologyReplicator ontologies = opened.add(new OntologyReplicator(
-                engine.shelf(),
+                engine.repository(),
                 ownership,
                 connections.role(PeerClient::features),
                 config.cluster(),
@@ -135,7 +135,7 @@ record ClusterStartup(
         ClusterInference inference =
                 new ClusterInference(engine, ownership, matchers.withLocal(matcher), timer, ticker);
         TokenReplicator tokens = opened.add(new TokenReplicator(
-                basis.access().tokens(),
+                resources.access().tokens(),
                 ownership,
                 connections.role(PeerClient::features),
                 config.cluster().peerTimeout(),
@@ -148,7 +148,7 @@ record ClusterStartup(
                 healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features), store, timer);
         WatchHub watches = opened.add(new WatchHub(cluster, inference, config.watches(), ticker));
 
-        basis.access().replicatedBy(tokens);
+        resources.access().replicatedBy(tokens);
         LocalPeers local = new LocalPeers(cluster.self(), matcher, ontologies, tokens, quotas, health);
         joined.publish(new ClusterParts(cluster, inference, ontologies, quotas, health, watches, local));
 
@@ -161,8 +161,8 @@ record ClusterStartup(
 
     private HealthChecker healthChecker(
             Cluster cluster, PeerLookup<HealthPeer> peers, LocalStore store, Scheduler timer) {
-        NodeConfig config = basis.config();
-        LongSupplier ticker = basis.sources().ticker();
+        NodeConfig config = resources.config();
+        LongSupplier ticker = resources.sources().ticker();
         HealthLimits limits = config.health().terms();
         Prober prober = Prober.off();
         if (config.health().on()) {
@@ -170,7 +170,7 @@ record ClusterStartup(
             limits = limits.withInFlightMax(probesMax / 2);
             prober = opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax));
         }
-        HealthChecks checks = new HealthChecks(limits, basis.sources().random(), ticker.getAsLong());
+        HealthChecks checks = new HealthChecks(limits, resources.sources().random(), ticker.getAsLong());
         return opened.add(new HealthChecker(
                 checks,
                 prober,
@@ -186,7 +186,7 @@ record ClusterStartup(
     // ------------------------------------------------------------ connections
 
     private RpcClientConfig links() {
-        NodeConfig config = basis.config();
+        NodeConfig config = resources.config();
         return RpcClientConfig.builder()
                 .compact(true)
                 .frameBytesMax(config.rpc().limits().frameBytesMax())
@@ -197,21 +197,21 @@ record ClusterStartup(
     }
 
     private PeerClient connect(ClusterMember member, Membership membership, RpcClientConfig links) {
-        Node.Sources sources = basis.sources();
+        Node.Sources sources = resources.sources();
         HostPort address = member.peerAddress();
         RpcClient client = RpcClient.create(
                 loops,
                 InetSocketAddress.createUnresolved(address.host().toString(), address.port()),
                 links,
-                basis.keys().map(held -> held.connecting(Optional.of(member.id()))),
+                resources.keys().map(held -> held.connecting(Optional.of(member.id()))),
                 sources.random());
         return new PeerClient(
                 member.id(),
                 client,
-                basis.config().cluster().name(),
-                basis.id(),
+                resources.config().cluster().name(),
+                resources.id(),
                 () -> joined.cluster().view().hash(),
-                basis.config().cluster().peerTimeout(),
+                resources.config().cluster().peerTimeout(),
                 () -> membership.lost(member.id()),
                 sources.ticker());
     }
@@ -219,30 +219,30 @@ record ClusterStartup(
     // ------------------------------------------------------------ membership
 
     private Membership membership(Optional<Node.Joining> joining) {
-        NodeConfig config = basis.config();
+        NodeConfig config = resources.config();
         if (joining.isEmpty()
-                && !MemberPort.isAllowed(config, basis.access().access().mode())) {
-            log.warn("running standalone; no other node can join this one: {}", NO_PART);
-            joined.standalone(NO_PART);
+                && !MemberPort.isAllowed(config, resources.access().access().mode())) {
+            log.warn("running standalone; no other node can join this one: {}", STANDALONE_REASON);
+            joined.standalone(STANDALONE_REASON);
             return Membership.alone(self(advertised));
         }
         RpcService methods = methods();
         if (joining.isPresent()) {
             RpcServer server = opened.add(MemberPort.serve(
-                    config, basis.keys(), loops, MemberPort.listen(config).socketAddress(), methods));
+                    config, resources.keys(), loops, MemberPort.listen(config).socketAddress(), methods));
             return joining.get().join(self(at(server.address().getPort())));
         }
-        DataDirectory directory = basis.directory();
+        DataDirectory directory = resources.directory();
         MemberPort opening = opened.add(MemberPort.open(
                 config,
-                basis.keys(),
-                basis.access().tls(),
+                resources.keys(),
+                resources.access().tls(),
                 loops,
                 methods,
                 port -> self(at(port)),
                 new MemberFiles(directory.file(INCARNATION), directory.file(PEERS)),
                 evicted,
-                basis.sources()));
+                resources.sources()));
         joined.listening(opening);
         opening.awaitJoined();
         return opening.gossip();
@@ -251,14 +251,14 @@ record ClusterStartup(
     private RpcService methods() {
         RpcService data = PeerEdge.serviceOf(
                 () -> joined.parts().localPeers(),
-                basis.config().cluster().name(),
-                basis.id(),
-                basis.sources().ticker());
+                resources.config().cluster().name(),
+                resources.id(),
+                resources.sources().ticker());
         return RpcService.builder()
                 .all(tracing.map(spans -> TracedCalls.ofNodes(data, spans)).orElse(data))
                 .all(GossipEdge.streams(
                         () -> joined.memberPort().gossip()::accept,
-                        basis.sources().ticker()))
+                        resources.sources().ticker()))
                 .build();
     }
 
@@ -268,10 +268,10 @@ record ClusterStartup(
 
     private ClusterMember self(HostPort peerAddress) {
         return new ClusterMember(
-                basis.id(),
+                resources.id(),
                 advertised,
                 peerAddress,
-                basis.config().locality(),
+                resources.config().locality(),
                 RingMember.WEIGHT_DEFAULT,
                 NodeStage.JOINING,
                 MemberState.ALIVE,

@@ -98,7 +98,7 @@ final class Joined {
         return parts.isEmpty() || parts.get().quotas().take(caller);
     }
 
-    boolean othersHaveRoom() {
+    boolean hasOtherNodes() {
         Optional<ClusterParts> parts = state.parts();
         return parts.isPresent() && !parts.get().cluster().isAlone();
     }

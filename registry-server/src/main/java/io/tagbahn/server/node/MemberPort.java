@@ -51,13 +51,13 @@ final class MemberPort implements AutoCloseable {
 
     private final NodeConfig config;
     private final ClusterMember self;
-    private final PacketCipher seal;
+    private final PacketCipher cipher;
     private final RpcServer server;
     private final Gossip gossip;
 
     private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketCipher seal) {
         this.config = config;
-        this.seal = seal;
+        this.cipher = seal;
         this.self = self;
         this.server = server;
         this.gossip = gossip;
@@ -168,7 +168,7 @@ final class MemberPort implements AutoCloseable {
                         evicted,
                         sources.ticker(),
                         sources.random());
-                others.onRefusal(gossip::refused);
+                others.onRejection(gossip::refused);
                 return new MemberPort(config, self, server, gossip, seal);
             } catch (RuntimeException e) {
                 server.close();
@@ -213,8 +213,8 @@ final class MemberPort implements AutoCloseable {
         return server.stats();
     }
 
-    PacketCipher seal() {
-        return seal;
+    PacketCipher cipher() {
+        return cipher;
     }
 
     /** Stops without notifying other members. For a graceful leave, call {@link Gossip#close} first. */

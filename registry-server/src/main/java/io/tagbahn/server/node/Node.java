@@ -160,7 +160,7 @@ public final class Node implements AutoCloseable {
             guard.audit(audit);
             this.admission = new AdmissionController(
                     config.admission(),
-                    joined::othersHaveRoom,
+                    joined::hasOtherNodes,
                     joined::hasQuota,
                     sources.ticker(),
                     () -> forked(sources.random()));
@@ -196,7 +196,7 @@ public final class Node implements AutoCloseable {
             http.ifPresent(opened::add);
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
             new ClusterStartup(resources, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
-                    .enter(joining, store, changeLogs, inference);
+                    .join(joining, store, changeLogs, inference);
             this.dns = config.dns()
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
@@ -307,7 +307,7 @@ public final class Node implements AutoCloseable {
     }
 
     HealthStats healthStats() {
-        return joined.parts().health().figures();
+        return joined.parts().health().stats();
     }
 
     Cluster cluster() {
@@ -390,7 +390,7 @@ public final class Node implements AutoCloseable {
                 .admission(admission)
                 .denials(guard.denials());
         joined.presentMemberPort()
-                .ifPresent(port -> counters.port("peer", port.stats()).packets(port.seal()));
+                .ifPresent(port -> counters.port("peer", port.stats()).packets(port.cipher()));
         http.ifPresent(port -> counters.http(port.stats()));
         keys.ifPresent(counters::keys);
         return counters;

@@ -46,7 +46,7 @@ final class NodeAccess implements AutoCloseable {
         this.files = new AccessFiles(config.dataDirectory(), tls);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
-                new Access(mode, config.access().anonymousReads(), tokens::present, this::knowsTokens, sources.clock());
+                new Access(mode, config.access().anonymousReads(), tokens::current, this::knowsTokens, sources.clock());
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
@@ -103,7 +103,7 @@ final class NodeAccess implements AutoCloseable {
         files.start(bootstrapTokens -> addBootstrapTokens(bootstrapTokens, node, audit));
         if (access.mode() == AccessMode.OPEN) {
             log.info("access is open: anyone who can reach {} can read and change everything", config.listen());
-        } else if (tokens.present().size() == 0) {
+        } else if (tokens.current().size() == 0) {
             log.warn(
                     "tokens are required but none exists yet; create the first with "
                             + "'tagbahn token bootstrap --data-dir {}'",
@@ -117,7 +117,7 @@ final class NodeAccess implements AutoCloseable {
                 bootstrapTokens.stream().filter(token -> !isKnown(token)).toList();
         long deadlineNanos =
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
-        replicator().spread(bootstrapTokens, deadlineNanos).whenComplete((missing, error) -> {
+        replicator().replicate(bootstrapTokens, deadlineNanos).whenComplete((missing, error) -> {
             if (error != null) {
                 log.warn("bootstrap tokens are not yet replicated to all nodes: {}", error.toString());
             }
@@ -127,7 +127,7 @@ final class NodeAccess implements AutoCloseable {
     }
 
     private boolean isKnown(Token token) {
-        return tokens.present().token(token.id()).isPresent();
+        return tokens.current().token(token.id()).isPresent();
     }
 
     private AuditEntry bootstrapEntry(Token token, String node) {

@@ -144,7 +144,7 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_leases_held",
                 "1 while self-preservation pauses lease expiry because too many leases lapsed together.",
-                () -> flag(parts.store().isHolding()));
+                () -> flag(parts.store().isSelfPreserving()));
         metrics.gauge(
                 "tagbahn_writes_waiting",
                 "Writes queued for the store.",
@@ -174,7 +174,7 @@ final class NodeMetrics {
     }
 
     private HealthStats health() {
-        return parts.health().get().map(HealthChecker::figures).orElse(HealthStats.NONE);
+        return parts.health().get().map(HealthChecker::stats).orElse(HealthStats.NONE);
     }
 
     private void healthGauge(String name, String help, ToLongFunction<HealthStats> value) {
@@ -191,7 +191,7 @@ final class NodeMetrics {
         clusterGauge(
                 "tagbahn_ring_moving",
                 "1 while entries move to new owners after a membership change.",
-                stats -> flag(stats.isFilling()));
+                stats -> flag(stats.isRebalancing()));
         clusterGauge(
                 "tagbahn_hints_waiting",
                 "Hints (writes for unreachable nodes) waiting for handoff.",
@@ -218,7 +218,7 @@ final class NodeMetrics {
     }
 
     private ClusterStats clusterStats() {
-        return parts.cluster().get().map(Cluster::figures).orElse(NO_CLUSTER);
+        return parts.cluster().get().map(Cluster::stats).orElse(NO_CLUSTER);
     }
 
     private void clusterGauge(String name, String help, Function<ClusterStats, Number> value) {
@@ -244,7 +244,7 @@ final class NodeMetrics {
                     "Gossip datagrams received, by result.",
                     () -> parts.members()
                             .get()
-                            .map(port -> port.seal().counted(counter))
+                            .map(port -> port.cipher().counted(counter))
                             .orElse(0L),
                     "fate",
                     lower(counter));
@@ -260,27 +260,27 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_ontologies",
                 "Ontologies loaded.",
-                () -> parts.inference().figures().ontologies());
+                () -> parts.inference().stats().ontologies());
         metrics.counter(
                 "tagbahn_inference_questions",
                 "Semantic queries evaluated against this node's tags, for clients and other nodes.",
-                () -> parts.inference().figures().questions());
+                () -> parts.inference().stats().queries());
         metrics.counter(
                 "tagbahn_inference_questions_refused",
                 "Semantic queries rejected because the queue was full.",
-                () -> parts.inference().figures().questionsRefused());
+                () -> parts.inference().stats().queriesShed());
         metrics.gauge(
                 "tagbahn_inference_questions_waiting",
                 "Semantic queries waiting for a thread.",
-                () -> parts.inference().figures().questionsWaiting());
+                () -> parts.inference().stats().queriesWaiting());
         metrics.counter(
                 "tagbahn_inference_compilations",
                 "Rebuilds of the tag index after an ontology change.",
-                () -> parts.inference().figures().compilations());
+                () -> parts.inference().stats().compilations());
         metrics.gauge(
                 "tagbahn_inference_compile_seconds",
                 "Duration of the last index rebuild; 0 before the first.",
-                () -> parts.inference().figures().compiledNanos() / 1e9);
+                () -> parts.inference().stats().compiledNanos() / 1e9);
     }
 
     private void addWatches() {

@@ -74,7 +74,7 @@ public record OntologySet(
     /** Returns whether this set contains the change or one that supersedes it. */
     public boolean has(OntologyHead head) {
         OntologyHead known = heads.get(head.iri());
-        return known != null && !head.standsOver(known);
+        return known != null && !head.supersedes(known);
     }
 
     /** Returns the heads of the documents that are not removed, sorted by IRI. */

@@ -33,7 +33,7 @@ public sealed interface Change {
             long generation,
             int leaseMillis,
             long leftMillis,
-            StatusOverride word,
+            StatusOverride override,
             long origin,
             HealthVerdict verdict)
             implements Change {
@@ -71,7 +71,7 @@ public sealed interface Change {
                     generation,
                     leaseMillis,
                     Math.max(0, leftMillis - millis),
-                    word,
+                    override,
                     origin,
                     verdict);
         }
@@ -88,7 +88,7 @@ public sealed interface Change {
             Instance instance,
             List<String> entries,
             long generation,
-            StatusOverride word,
+            StatusOverride override,
             long origin,
             HealthVerdict verdict)
             implements Change {

@@ -7,12 +7,12 @@ import java.util.List;
  * The differences that an anti-entropy comparison found.
  *
  * @param buckets the buckets whose hashes differ
- * @param holdings the node's per-instance digests in those buckets
+ * @param digests the node's per-instance digests in those buckets
  */
-public record CompareResponse(ReplicaStatus node, List<Integer> buckets, List<InstanceDigest> holdings) {
+public record CompareResponse(ReplicaStatus node, List<Integer> buckets, List<InstanceDigest> digests) {
 
     public CompareResponse {
         buckets = List.copyOf(buckets);
-        holdings = List.copyOf(holdings);
+        digests = List.copyOf(digests);
     }
 }

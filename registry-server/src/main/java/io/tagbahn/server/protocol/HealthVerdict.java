@@ -21,7 +21,7 @@ public record HealthVerdict(boolean failing, String reason, long version) {
     /**
      * Returns true if this verdict wins over another. On equal versions the passing one wins, because it does no harm.
      */
-    public boolean standsOver(HealthVerdict other) {
+    public boolean supersedes(HealthVerdict other) {
         return version != other.version ? version > other.version : other.failing && !failing;
     }
 }

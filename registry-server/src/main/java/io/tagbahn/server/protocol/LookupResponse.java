@@ -14,7 +14,7 @@ public record LookupResponse<P>(ReplicaStatus node, List<Found<P>> found) {
     /**
      * The instances under one entry.
      *
-     * @param whole false if the node's data for this entry may be incomplete
+     * @param complete false if the node's data for this entry may be incomplete
      */
-    public record Found<P>(List<P> peers, boolean whole) {}
+    public record Found<P>(List<P> peers, boolean complete) {}
 }

@@ -23,7 +23,7 @@ public record MatchResponse<P>(
     /**
      * A matching tag and its instances.
      *
-     * @param whole false if the node's data for this tag may be incomplete
+     * @param complete false if the node's data for this tag may be incomplete
      */
-    public record Found<P>(Match match, List<P> peers, boolean whole) {}
+    public record Found<P>(Match match, List<P> peers, boolean complete) {}
 }

@@ -28,7 +28,7 @@ public record OntologyHead(String iri, long version, String contentHash, String 
     }
 
     /** Returns true if this change wins over another change of the same IRI. */
-    public boolean standsOver(OntologyHead other) {
+    public boolean supersedes(OntologyHead other) {
         return ORDER.compare(this, other) > 0;
     }
 }

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 public final class ProtocolVersion {
 
     /** This node's version, which is also assumed for nodes that send none. */
-    public static final int PRESENT = 1;
+    public static final int CURRENT = 1;
 
     private ProtocolVersion() {}
 

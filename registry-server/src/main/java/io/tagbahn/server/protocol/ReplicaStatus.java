@@ -7,13 +7,13 @@ import java.util.List;
  * The status that a node attaches to every response.
  *
  * @param ring hash of its pending ring
- * @param filled whether it is bootstrapped for that ring
- * @param holding whether self-preservation is pausing lease expiry
- * @param whole hashes of the rings for which it has complete data, which may include previous ones
+ * @param bootstrapped whether it is bootstrapped for that ring
+ * @param selfPreserving whether self-preservation is pausing lease expiry
+ * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
  */
-public record ReplicaStatus(long ring, boolean filled, boolean holding, List<Long> whole) {
+public record ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
 
     public ReplicaStatus {
-        whole = List.copyOf(whole);
+        completeRings = List.copyOf(completeRings);
     }
 }

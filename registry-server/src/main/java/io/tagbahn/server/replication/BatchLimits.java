@@ -34,13 +34,13 @@ public final class BatchLimits {
             return CHANGE_BYTES
                     + InstanceView.encodedBytesMax(copy.instance())
                     + bytesOf(copy.entries())
-                    + bytesOf(copy.word())
+                    + bytesOf(copy.override())
                     + bytesOf(copy.verdict());
         } else if (change instanceof Change.PostedCopy copy) {
             return CHANGE_BYTES
                     + InstanceView.encodedBytesMax(copy.instance())
                     + bytesOf(copy.entries())
-                    + bytesOf(copy.word())
+                    + bytesOf(copy.override())
                     + bytesOf(copy.verdict());
         }
         return CHANGE_BYTES + bytesOf(change.id());

@@ -90,7 +90,7 @@ public final class AccessService {
             log.info("{} created {} with scopes {}", caller, created.token(), request.scopes());
             return replicator
                     .get()
-                    .spread(List.of(created.token()), deadlineNanos)
+                    .replicate(List.of(created.token()), deadlineNanos)
                     .thenApply(missing -> {
                         List<String> warnings = warnings(request);
                         if (!missing.isEmpty()) {
@@ -123,7 +123,7 @@ public final class AccessService {
         return manageTokens(context, (deadlineNanos, caller) -> {
             List<TokenInfo> all = new ArrayList<>();
             long bytes = 0;
-            for (Token token : tokens.present().all()) {
+            for (Token token : tokens.current().all()) {
                 bytes += 4L * TokenLine.of(token).length();
                 all.add(token.info());
             }
@@ -142,13 +142,13 @@ public final class AccessService {
      */
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
         CompletionStage<List<String>> done = manageTokens(context, (deadlineNanos, caller) -> {
-            Token known = tokens.present().token(id).orElseThrow(() -> new NotFound("no token has this id"));
+            Token known = tokens.current().token(id).orElseThrow(() -> new NotFound("no token has this id"));
             if (known.info().revoked().isPresent()) {
                 return CompletableFuture.completedFuture(List.of());
             }
             Instant now = clock.instant();
             log.info("{} revoked {}", caller, known);
-            return replicator.get().spread(List.of(known.revokedAt(now)), deadlineNanos);
+            return replicator.get().replicate(List.of(known.revokedAt(now)), deadlineNanos);
         });
         return guard.audited("revokeToken", Map.of("token", redact(id)), context, done);
     }

@@ -71,8 +71,8 @@ public final class DiscoveryService {
                         .thenApply(found -> peers(name, found.peers().get(0), found.degraded(), found.answered()));
             }
             List<InstanceView> peers = new ArrayList<>(1);
-            store.forEachPeer(name, peers::add);
-            return completed(peers(name, peers, store.isHolding(), true));
+            store.forEachInstance(name, peers::add);
+            return completed(peers(name, peers, store.isSelfPreserving(), true));
         });
     }
 
@@ -125,7 +125,7 @@ public final class DiscoveryService {
                 put(found, tag, peers(i, tag, size), size);
             }
         }
-        return checked(found, tags, size, store.isHolding(), true);
+        return checked(found, tags, size, store.isSelfPreserving(), true);
     }
 
     private CompletionStage<PeersByTag> lookUpInCluster(List<String> tags, long deadlineNanos) {
@@ -190,10 +190,10 @@ public final class DiscoveryService {
             }
         };
         // Fast path: stored entries are canonical, so a tag that equals one needs no parsing.
-        if (!store.forEachPeer(tag, collector)) {
+        if (!store.forEachInstance(tag, collector)) {
             String entry = canonical(() -> "serviceTags[" + index + "]", tag);
             if (!entry.equals(tag)) {
-                store.forEachPeer(entry, collector);
+                store.forEachInstance(entry, collector);
             }
         }
         return peers;
@@ -230,7 +230,7 @@ public final class DiscoveryService {
                             limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> guard.mayRead(caller, entry));
                     if (cluster.get().isAlone()) {
                         store.visitEntries(query.prefix(), after, page);
-                        return completed(page.build(false, store.isHolding()));
+                        return completed(page.build(false, store.isSelfPreserving()));
                     }
                     int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
                     return fillPage(

@@ -164,7 +164,7 @@ public final class OntologyService {
         Runnable admission = () -> guard.checkDeadline(deadlineNanos);
         return replicator
                 .get()
-                .spread(head, draft.document(), admission, deadlineNanos)
+                .replicate(head, draft.document(), admission, deadlineNanos)
                 .thenApply(missing -> {
                     List<String> warnings = new ArrayList<>(review.warnings());
                     if (!repository().present().head(head.iri()).equals(Optional.of(head))) {
@@ -229,7 +229,7 @@ public final class OntologyService {
                     return withCleanup(
                             () -> replicator
                                     .get()
-                                    .spread(
+                                    .replicate(
                                             OntologyHead.removed(iri.value(), version),
                                             new byte[0],
                                             () -> guard.checkDeadline(deadlineNanos),

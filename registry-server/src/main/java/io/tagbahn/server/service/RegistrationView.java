@@ -38,7 +38,7 @@ public record RegistrationView(
     /** @param mayRead selects the tags to include */
     static RegistrationView of(Change.RecordCopy record, Predicate<String> mayRead) {
         String name = record.instance().serviceName().value();
-        boolean overridden = record.word().status() != InstanceStatus.UP;
+        boolean overridden = record.override().status() != InstanceStatus.UP;
         return new RegistrationView(
                 record.instance(),
                 record.entries().stream()
@@ -47,8 +47,10 @@ public record RegistrationView(
                 record.generation(),
                 Duration.ofMillis(record.leaseMillis()),
                 Duration.ofMillis(record.leftMillis()),
-                overridden ? Optional.of(record.word().status()) : Optional.empty(),
-                overridden ? Optional.of(record.word().reason()).filter(reason -> !reason.isEmpty()) : Optional.empty(),
+                overridden ? Optional.of(record.override().status()) : Optional.empty(),
+                overridden
+                        ? Optional.of(record.override().reason()).filter(reason -> !reason.isEmpty())
+                        : Optional.empty(),
                 Optional.of(record.verdict()).filter(HealthVerdict::failing).map(HealthVerdict::reason));
     }
 

@@ -52,7 +52,7 @@ final class ReplicaMerge {
         StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            mergeOverride(copy.id(), copy.word(), known, now);
+            mergeOverride(copy.id(), copy.override(), known, now);
             mergeVerdict(copy.instance(), copy.verdict(), known);
             return rejected(order, copy.id(), known, now);
         }
@@ -61,7 +61,7 @@ final class ReplicaMerge {
                 : copy.entries();
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         checkLimits(known, diff);
-        mergeOverride(copy.id(), copy.word(), known, now);
+        mergeOverride(copy.id(), copy.override(), known, now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
         StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
         state.record(stored, entries, diff);
@@ -85,7 +85,7 @@ final class ReplicaMerge {
         StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            mergeOverride(copy.id(), copy.word(), known, now);
+            mergeOverride(copy.id(), copy.override(), known, now);
             mergeVerdict(copy.instance(), copy.verdict(), known);
             return rejected(order, copy.id(), known, now);
         }
@@ -106,7 +106,7 @@ final class ReplicaMerge {
         }
         PostingDiff diff = state.postingDiff(known, entries);
         checkLimits(known, diff);
-        mergeOverride(copy.id(), copy.word(), known, now);
+        mergeOverride(copy.id(), copy.override(), known, now);
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
             state.dropRecord(known);

@@ -168,7 +168,7 @@ final class StoreState {
     StoredInstance upsert(@Nullable StoredInstance known, Instance instance, HealthVerdict verdict, Now now) {
         StoredInstance stored = known == null ? new StoredInstance(instance) : known;
         boolean other = known == null || !known.instance().isCheckedAs(instance);
-        if (other || verdict.standsOver(stored.verdict())) {
+        if (other || verdict.supersedes(stored.verdict())) {
             stored.verdict(verdict);
         }
         change(stored, instance);
@@ -192,7 +192,7 @@ final class StoreState {
 
     /** Stores a health verdict for the instance's current check, if it supersedes the stored one. */
     void verdict(StoredInstance stored, HealthVerdict verdict) {
-        if (verdict.standsOver(stored.verdict())) {
+        if (verdict.supersedes(stored.verdict())) {
             stored.verdict(verdict);
             change(stored, stored.instance());
         }

@@ -15,7 +15,7 @@ import java.util.Optional;
 final class PacketCodec {
 
     /** The first byte of every packet; packets of other versions are dropped. */
-    static final int VERSION = ProtocolVersion.PRESENT;
+    static final int VERSION = ProtocolVersion.CURRENT;
 
     private static final int PING = 1;
     private static final int PING_REQ = 2;

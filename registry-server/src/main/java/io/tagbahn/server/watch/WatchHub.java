@@ -193,7 +193,7 @@ public final class WatchHub implements AutoCloseable {
             } else if (isFull()) {
                 woken.completeExceptionally(tooMany());
             } else {
-                feed.want();
+                feed.request();
                 entryWaiters.add(seen, wait, woken);
             }
         });
@@ -210,7 +210,7 @@ public final class WatchHub implements AutoCloseable {
             reader.told.completeExceptionally(tooMany());
             return;
         }
-        feed.want();
+        feed.request();
         long nowNanos = ticker.getAsLong();
         if (of != null && of.readers.isEmpty() && nowNanos - of.idleSinceNanos > DEGRADED.toNanos()) {
             of.degraded = false; // the last incomplete result is too old to matter
@@ -228,7 +228,7 @@ public final class WatchHub implements AutoCloseable {
         reader.end =
                 thread.later(reader.token.isPresent() ? reader.wait : reader.patience, () -> timeOut(question, reader));
         WatchAnswer answer = question.answer;
-        boolean isKnown = !question.asking && !question.behind && !due.contains(question) && feed.isWhole();
+        boolean isKnown = !question.asking && !question.behind && !due.contains(question) && feed.isComplete();
         if (answer != null && isKnown && reader.token.isPresent()) {
             tell(question, reader, answer);
         } else if (!question.asking) {
@@ -335,7 +335,7 @@ public final class WatchHub implements AutoCloseable {
     private void tick() {
         long nowNanos = ticker.getAsLong();
         if (!watched.isEmpty() || entryWaiters.count() > 0) {
-            feed.want();
+            feed.request();
         }
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
@@ -343,7 +343,7 @@ public final class WatchHub implements AutoCloseable {
             index.closure(inference.closure());
             addDue(index.meant());
         }
-        if (!feed.isWhole() && nowNanos - lookedNanos > LOOK.toNanos()) {
+        if (!feed.isComplete() && nowNanos - lookedNanos > LOOK.toNanos()) {
             lookedNanos = nowNanos;
             due.addAll(watched.values());
         }

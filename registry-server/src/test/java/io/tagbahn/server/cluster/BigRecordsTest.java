@@ -67,10 +67,10 @@ class BigRecordsTest {
         for (SimulatedNode node : cluster.running()) {
             for (int i = 0; i < INSTANCES; i++) {
                 Collection<String> homes =
-                        cluster.running().get(0).cluster.view().futureHomes(id(i));
+                        cluster.running().get(0).cluster.view().pendingHomes(id(i));
                 List<String> posted = new ArrayList<>(entries(i));
                 posted.removeIf(
-                        entry -> !node.cluster.view().futureOwners(entry).contains(node.id));
+                        entry -> !node.cluster.view().pendingOwners(entry).contains(node.id));
                 assertThat(node.store
                                 .snapshot(id(i), cluster.now())
                                 .filter(InstanceSnapshot::home)

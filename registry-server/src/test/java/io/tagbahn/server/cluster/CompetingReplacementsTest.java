@@ -75,7 +75,7 @@ class CompetingReplacementsTest {
             for (String home : cluster.node("n0")
                     .cluster
                     .view()
-                    .futureHomes(new InstanceId("i" + i))
+                    .pendingHomes(new InstanceId("i" + i))
                     .subList(0, 2)) {
                 answers.add(register(i, home));
             }
@@ -85,7 +85,7 @@ class CompetingReplacementsTest {
 
         for (int i = 0; i < INSTANCES; i++) {
             InstanceId id = new InstanceId("i" + i);
-            Collection<String> homes = cluster.node("n0").cluster.view().futureHomes(id);
+            Collection<String> homes = cluster.node("n0").cluster.view().pendingHomes(id);
             Set<List<String>> records = new HashSet<>();
             homes.forEach(home -> records.add(entriesAt(cluster.node(home), id)));
             assertThat(records).as("records of " + id).hasSize(1);
@@ -98,7 +98,8 @@ class CompetingReplacementsTest {
                         .orElse(List.of()));
                 posted.remove("s");
                 List<String> owned = new ArrayList<>(stands);
-                owned.removeIf(entry -> !node.cluster.view().futureOwners(entry).contains(node.id));
+                owned.removeIf(
+                        entry -> !node.cluster.view().pendingOwners(entry).contains(node.id));
                 assertThat(posted).as("posted of " + id + " at " + node.id).isEqualTo(owned);
             }
         }

@@ -225,7 +225,7 @@ class HealthSimulationTest {
     }
 
     private static HealthStats figures(SimulatedNode node) {
-        return node.health.orElseThrow().figures();
+        return node.health.orElseThrow().stats();
     }
 
     @ParameterizedTest

@@ -93,7 +93,7 @@ class LateMessagesTest {
         }
 
         for (Change change : late) {
-            for (String home : cluster.running().get(0).cluster.view().futureHomes(change.id())) {
+            for (String home : cluster.running().get(0).cluster.view().pendingHomes(change.id())) {
                 ApplyResponse applied = cluster.node(home)
                         .cluster
                         .self()

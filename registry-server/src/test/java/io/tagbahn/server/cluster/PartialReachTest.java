@@ -105,7 +105,7 @@ class PartialReachTest {
 
         cluster.run(Duration.ofSeconds(30));
         assertThat(cluster.node("n3").cluster.isReady()).isTrue();
-        assertThat(cluster.node("n0").cluster.view().readRing().size()).isEqualTo(4);
+        assertThat(cluster.node("n0").cluster.view().currentRing().size()).isEqualTo(4);
         assertThat(heldAt("n3")).isPositive();
     }
 }

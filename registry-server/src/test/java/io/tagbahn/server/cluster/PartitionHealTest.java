@@ -46,7 +46,7 @@ class PartitionHealTest {
         cluster.run(PARTED.dividedBy(2));
         List<String> tags = new ArrayList<>();
         for (SimulatedCluster.SimulatedNode node : cluster.running()) {
-            assertThat(node.cluster.view().readRing().size()).isEqualTo(NODES / 2);
+            assertThat(node.cluster.view().currentRing().size()).isEqualTo(NODES / 2);
             for (int i = 0; i < TAGS_OF_EACH; i++) {
                 tags.add("http://example.org/" + node.id + "#" + i);
                 register(cluster, node, tags.get(tags.size() - 1));
@@ -81,7 +81,7 @@ class PartitionHealTest {
     /** By what the owners hold at this moment, without calls that would take time. */
     private static boolean finds(SimulatedCluster cluster, SimulatedCluster.SimulatedNode node, List<String> tags) {
         ClusterView view = node.cluster.view();
-        return view.readRing().size() == NODES
+        return view.currentRing().size() == NODES
                 && tags.stream()
                         .allMatch(tag -> view.owners(tag).stream()
                                 .allMatch(owner -> cluster.node(owner).store.hasEntry(tag)));

@@ -220,7 +220,7 @@ public final class SimulatedCluster {
                     own);
             Ownership ownership = cluster.ownership();
             this.ontologies = new OntologyReplicator(
-                    meaning.shelf(), ownership, links.role(SimulatedFeatureLink::new), config, timer, ticker, own);
+                    meaning.repository(), ownership, links.role(SimulatedFeatureLink::new), config, timer, ticker, own);
             this.matcher = new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ticker);
             PeerLookup<InferencePeer> matchers = links.role(SimulatedFeatureLink::new);
             this.inference = new ClusterInference(meaning, ownership, matchers.withLocal(matcher), timer, ticker);
@@ -321,7 +321,7 @@ public final class SimulatedCluster {
             }
 
             @Override
-            public void onTakenForDead(Runnable listener) {
+            public void onDeclaredDead(Runnable listener) {
                 doubters.add(listener);
             }
 
@@ -403,14 +403,14 @@ public final class SimulatedCluster {
     boolean allReady() {
         List<SimulatedNode> running = running();
         for (SimulatedNode node : running) {
-            if (node.cluster.view().readRing().size() != running.size()
+            if (node.cluster.view().currentRing().size() != running.size()
                     || !node.cluster.view().isStable()
                     || !node.cluster
                             .self()
                             .hello(deadline())
                             .toCompletableFuture()
                             .join()
-                            .filled()) {
+                            .bootstrapped()) {
                 return false;
             }
         }
@@ -482,7 +482,7 @@ public final class SimulatedCluster {
             StallDetector.Sent then = silence.sent(0);
             from.later(Duration.ofNanos(Math.max(0, deadlineNanos - nowNanos())), () -> {
                 if (!answer.isDone()) {
-                    if (silence.unanswered(then, 0)) {
+                    if (silence.timedOut(then, 0)) {
                         hello(nowNanos() + CALL_TIMEOUT.toNanos());
                     }
                     answer.completeExceptionally(new OutcomeUnknown("no answer from " + to));
@@ -493,7 +493,7 @@ public final class SimulatedCluster {
                         if (answer.isDone()) {
                             return;
                         }
-                        silence.heard();
+                        silence.responded();
                         if (error == null) {
                             answer.complete(value);
                         } else {
@@ -545,8 +545,8 @@ public final class SimulatedCluster {
         }
 
         @Override
-        public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.decide(decision, deadlineNanos));
+        public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
+            return call(deadlineNanos, node -> node.applyAsPrimary(decision, deadlineNanos));
         }
 
         @Override

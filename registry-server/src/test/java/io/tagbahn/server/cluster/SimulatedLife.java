@@ -404,11 +404,11 @@ final class SimulatedLife {
             text.append("\n  ")
                     .append(node.id)
                     .append(": reads ")
-                    .append(ids(view.readRing()))
+                    .append(ids(view.currentRing()))
                     .append(", next ")
-                    .append(ids(view.nextRing()))
+                    .append(ids(view.pendingRing()))
                     .append(", others filling ")
-                    .append(view.isFilling())
+                    .append(view.hasJoiningMembers())
                     .append(", holds ");
             node.store
                     .snapshot(new InstanceId(id), cluster.now())
@@ -491,7 +491,7 @@ final class SimulatedLife {
                     throw failed(id + " has " + homes.get(id) + " homes");
                 }
                 for (String entry : what.entries) {
-                    wanted.put(entry + " " + id, new TreeSet<>(view.futureOwners(entry)));
+                    wanted.put(entry + " " + id, new TreeSet<>(view.pendingOwners(entry)));
                 }
             }
         });

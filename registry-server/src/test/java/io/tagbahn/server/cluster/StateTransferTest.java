@@ -18,7 +18,7 @@ class StateTransferTest {
                 .hello(cluster.deadline())
                 .toCompletableFuture()
                 .join()
-                .filled();
+                .bootstrapped();
     }
 
     @Test
@@ -27,7 +27,12 @@ class StateTransferTest {
         cluster.start(2);
         assertThat(cluster.runUntil(
                         () -> cluster.running().size() == 3
-                                && cluster.node("n2").cluster.view().nextRing().size() == 3,
+                                && cluster.node("n2")
+                                                .cluster
+                                                .view()
+                                                .pendingRing()
+                                                .size()
+                                        == 3,
                         Duration.ofSeconds(30)))
                 .isTrue();
         SimulatedCluster.SimulatedNode node = cluster.node("n2");

@@ -74,7 +74,7 @@ class TakeoverTest {
     private static boolean isReadByAll(SimulatedCluster cluster) {
         return cluster.running().size() == NODES
                 && cluster.running().stream()
-                        .allMatch(node -> node.cluster.view().readRing().size() == NODES);
+                        .allMatch(node -> node.cluster.view().currentRing().size() == NODES);
     }
 
     private static void register(SimulatedCluster cluster, int i, Set<String> registered) {

@@ -113,7 +113,7 @@ class UnconfirmedCopiesTest {
 
     private boolean isOwned(SimulatedNode node, String entry) {
         return entry.startsWith("http")
-                && node.cluster.view().futureOwners(entry).contains(node.id);
+                && node.cluster.view().pendingOwners(entry).contains(node.id);
     }
 
     private void standStillAndChangeAll(String... stopped) {
@@ -146,7 +146,7 @@ class UnconfirmedCopiesTest {
                                         .hello(cluster.deadline())
                                         .toCompletableFuture()
                                         .join()
-                                        .filled()),
+                                        .bootstrapped()),
                         Duration.ofSeconds(4)))
                 .as("filled before comparison sets in, which waits until rings are settled")
                 .isTrue();
@@ -176,7 +176,7 @@ class UnconfirmedCopiesTest {
         return !cluster.node("n0")
                 .cluster
                 .view()
-                .futureHomes(new InstanceId(instance))
+                .pendingHomes(new InstanceId(instance))
                 .containsAll(List.of("n3", "n4"));
     }
 

@@ -188,7 +188,7 @@ class WatchSimulationTest {
     void changeThatTheNearestOwnerHearsOfLateIsNotMissed() {
         SimulatedCluster cluster = started(2, 5);
         ClusterView view = cluster.node("n0").cluster.view();
-        Set<String> followed = view.listed().get(0).cover(Set.of()).nodes();
+        Set<String> followed = view.listableRings().get(0).cover(Set.of()).nodes();
         int i = 0;
         List<String> owners = List.of();
         while (owners.isEmpty() || owners.contains("n0") || followed.contains(owners.get(0))) {

@@ -288,7 +288,7 @@ class ClusterFaultsTest {
                 // What is kept for a healthy node that was slow once goes away; what is kept for this one stays.
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(
-                                        cluster.node(node).cluster().figures().hintsWaiting())
+                                        cluster.node(node).cluster().stats().hintsWaiting())
                                 .as("kept by " + node)
                                 .isBetween(1, INSTANCES));
             }

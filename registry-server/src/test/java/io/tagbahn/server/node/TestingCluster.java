@@ -168,7 +168,7 @@ final class TestingCluster implements AutoCloseable {
         eventually(() -> nodes.values().stream().allMatch(node -> node.status().ready())
                 && nodes.values().stream()
                                 .map(node -> node.cluster().view())
-                                .flatMap(view -> Stream.of(view.readRing(), view.nextRing()))
+                                .flatMap(view -> Stream.of(view.currentRing(), view.pendingRing()))
                                 .distinct()
                                 .count()
                         == 1);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes of different versions of the protocol between nodes: they refuse each other, and nobody else notices. */
 final class VersionsTest {
 
-    private static final int LATER = ProtocolVersion.PRESENT + 1;
+    private static final int LATER = ProtocolVersion.CURRENT + 1;
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     @TempDir
@@ -119,7 +119,7 @@ final class VersionsTest {
                         .isEqualTo(forMembers.toString());
                 assertThatThrownBy(() -> a.memberAddress("tagbahn", LATER))
                         .isInstanceOf(Unauthorized.class)
-                        .hasMessageContainingAll("version " + ProtocolVersion.PRESENT, "version " + LATER);
+                        .hasMessageContainingAll("version " + ProtocolVersion.CURRENT, "version " + LATER);
                 byte[] request = {LATER, 1, 0};
                 assertThatThrownBy(() -> port.exchange("127.0.0.1:1", request))
                         .isInstanceOf(Unauthorized.class)

@@ -72,7 +72,7 @@ final class LoneCluster {
 
     static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine, LongSupplier ticker) {
         return new OntologyReplicator(
-                engine.shelf(),
+                engine.repository(),
                 cluster.ownership(),
                 (id, view) -> Optional.empty(),
                 CONFIG,

@@ -61,9 +61,9 @@ class OntologyServiceTest {
         replica.start();
         cluster.start(List.of());
         guard.phase(Phase.READY);
-        Awaitility.await().until(() -> meaning.shelf().isLoaded());
+        Awaitility.await().until(() -> meaning.repository().isLoaded());
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
-        meaning.shelf().submit(() -> {
+        meaning.repository().submit(() -> {
             busy.complete(true);
             return held.join();
         });
@@ -111,9 +111,13 @@ class OntologyServiceTest {
         pass(DEADLINE);
         held.complete(null);
         assertThat(failure(late)).isInstanceOf(Overloaded.class);
-        assertThat(meaning.shelf().present().head(IRI.value())).isEmpty();
+        assertThat(meaning.repository().present().head(IRI.value())).isEmpty();
         String kept = get(put(IRI, "b")).info().contentHash();
-        assertThat(meaning.shelf().present().head(IRI.value()).orElseThrow().contentHash())
+        assertThat(meaning.repository()
+                        .present()
+                        .head(IRI.value())
+                        .orElseThrow()
+                        .contentHash())
                 .isEqualTo(kept);
     }
 
@@ -134,7 +138,11 @@ class OntologyServiceTest {
         long before = get(one).info().version();
         OntologyReceipt last = get(other);
         assertThat(last.info().version()).isEqualTo(before + 1);
-        assertThat(meaning.shelf().present().head(IRI.value()).orElseThrow().contentHash())
+        assertThat(meaning.repository()
+                        .present()
+                        .head(IRI.value())
+                        .orElseThrow()
+                        .contentHash())
                 .isEqualTo(last.info().contentHash());
     }
 

@@ -35,19 +35,19 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
     /** Mean time between comparisons. It limits how long a node that missed a revocation keeps accepting the token. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration UNTIL_KNOWN = Duration.ofMillis(50);
+    private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final Logger log = LoggerFactory.getLogger(TokenReplicator.class);
 
     private final TokenTable tokens;
-    private final Ownership state;
+    private final Ownership ownership;
     private final PeerLookup<TokenPeer> peers;
     private final Duration peerTimeout;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
-    private volatile boolean compared;
+    private volatile boolean synced;
     private volatile boolean closed;
 
     public TokenReplicator(
@@ -59,7 +59,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
             LongSupplier ticker,
             RandomGenerator random) {
         this.tokens = tokens;
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
         this.timer = timer;
@@ -78,20 +78,20 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     /** Returns true once this node has synchronized with another one, or if it is alone. */
     public boolean isReady() {
-        return compared || state.view().isAlone();
+        return synced || ownership.view().isAlone();
     }
 
     /** Stores new or revoked tokens and broadcasts them. Returns the nodes that did not acknowledge. */
-    public CompletionStage<List<String>> spread(List<Token> changed, long deadlineNanos) {
-        return tokens.take(changed).thenCompose(taken -> tell(changed, deadlineNanos));
+    public CompletionStage<List<String>> replicate(List<Token> changed, long deadlineNanos) {
+        return tokens.merge(changed).thenCompose(taken -> broadcast(changed, deadlineNanos));
     }
 
-    private CompletionStage<List<String>> tell(List<Token> changed, long deadlineNanos) {
+    private CompletionStage<List<String>> broadcast(List<Token> changed, long deadlineNanos) {
         long latestNanos = ticker.getAsLong() + 2 * peerTimeout.toNanos();
         long untilNanos = latestNanos - deadlineNanos < 0 ? latestNanos : deadlineNanos;
         List<String> lines = changed.stream().map(TokenLine::of).toList();
         return Broadcast.send(
-                state.view(),
+                ownership.view(),
                 peers,
                 peer -> peer.tokensChanged(lines, untilNanos).thenApply(done -> true),
                 (node, error) -> log.warn(
@@ -103,16 +103,16 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     @Override
     public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
-        return CompletableFuture.completedFuture(tokens.page(state.node(), digest, after));
+        return CompletableFuture.completedFuture(tokens.page(ownership.status(), digest, after));
     }
 
     @Override
     public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
-        return tokens.take(lines.stream().map(TokenLine::read).toList());
+        return tokens.merge(lines.stream().map(TokenLine::read).toList());
     }
 
     private List<String> others() {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         return view.reachable().keySet().stream()
                 .filter(node -> !node.equals(view.self()))
                 .toList();
@@ -124,7 +124,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         }
         List<String> others = new ArrayList<>(others());
         if (others.isEmpty()) {
-            timer.after(compared ? INTERVAL : UNTIL_KNOWN, this::round);
+            timer.after(synced ? INTERVAL : UNTIL_SYNCED, this::round);
             return;
         }
         Collections.sort(others); // so that the choice depends on the random source only
@@ -132,7 +132,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         compare(node).whenComplete((done, error) -> {
             // A node of a version without tokens has none to send.
             boolean heard = error == null || Futures.cause(error) instanceof RegistryFault;
-            compared |= heard;
+            synced |= heard;
             timer.after(heard ? next() : RETRY, this::round);
         });
     }
@@ -143,20 +143,20 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
     }
 
     private CompletionStage<Void> compare(String node) {
-        return fetch(node, tokens.present().digest(), "");
+        return fetch(node, tokens.current().digest(), "");
     }
 
     private CompletionStage<Void> fetch(String node, String digest, String after) {
-        return peers.get(node, state.view())
+        return peers.get(node, ownership.view())
                 .map(peer -> peer.tokens(digest, after, ticker.getAsLong() + peerTimeout.toNanos())
-                        .thenCompose(page -> take(node, digest, page)))
+                        .thenCompose(page -> mergePage(node, digest, page)))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new NotReady("node " + node + " is no longer a member", Optional.empty())));
     }
 
-    private CompletionStage<Void> take(String node, String digest, TokenPage page) {
+    private CompletionStage<Void> mergePage(String node, String digest, TokenPage page) {
         List<Token> read = page.tokens().stream().map(TokenLine::read).toList();
-        CompletionStage<Void> taken = tokens.take(read);
+        CompletionStage<Void> taken = tokens.merge(read);
         return page.more() && !read.isEmpty()
                 ? taken.thenCompose(
                         done -> fetch(node, digest, read.get(read.size() - 1).id()))

@@ -11,5 +11,5 @@ public interface TokenStore {
     List<Token> load();
 
     /** Replaces all persisted tokens. Completes once they are durable. */
-    CompletionStage<Void> keep(List<Token> tokens);
+    CompletionStage<Void> save(List<Token> tokens);
 }

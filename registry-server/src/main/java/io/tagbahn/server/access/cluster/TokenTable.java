@@ -27,20 +27,20 @@ public final class TokenTable {
     private static final int PAGE_MAX = 1_000;
 
     private final TokenStore store;
-    private final int most;
+    private final int tokensMax;
     private final InstantSource clock;
-    private volatile TokenSet present;
+    private volatile TokenSet current;
 
     /** @param most maximum number of tokens; further ones are rejected */
     public TokenTable(TokenStore store, int most, InstantSource clock) {
         this.store = store;
-        this.most = most;
+        this.tokensMax = most;
         this.clock = clock;
-        this.present = TokenSet.EMPTY.with(store.load()).without(clock.instant());
+        this.current = TokenSet.EMPTY.with(store.load()).without(clock.instant());
     }
 
-    public TokenSet present() {
-        return present;
+    public TokenSet current() {
+        return current;
     }
 
     /**
@@ -48,25 +48,26 @@ public final class TokenTable {
      *
      * @return fails with {@link Overloaded} if the limit would be exceeded
      */
-    CompletionStage<Void> take(Collection<Token> tokens) {
+    CompletionStage<Void> merge(Collection<Token> tokens) {
         TokenSet next;
         synchronized (this) {
             Instant now = clock.instant();
-            TokenSet before = present;
+            TokenSet before = current;
             next = before.with(tokens.stream()
                             .filter(token -> !TokenSet.isForgettable(token, now))
                             .toList())
                     .without(now);
-            if (next.size() > most && next.size() > before.size()) {
+            if (next.size() > tokensMax && next.size() > before.size()) {
                 return CompletableFuture.failedFuture(new Overloaded(
-                        "this node has " + before.size() + " tokens and the limit is " + most + "; raise access.tokens",
+                        "this node has " + before.size() + " tokens and the limit is " + tokensMax
+                                + "; raise access.tokens",
                         Signal.STOP,
                         Optional.empty()));
             }
             if (next == before) {
                 return CompletableFuture.completedFuture(null);
             }
-            present = next;
+            current = next;
             for (Token token : tokens) {
                 if (!before.token(token.id()).equals(next.token(token.id()))) {
                     log.info(
@@ -77,11 +78,11 @@ public final class TokenTable {
                 }
             }
         }
-        return store.keep(List.copyOf(next.all()));
+        return store.save(List.copyOf(next.all()));
     }
 
     TokenPage page(ReplicaStatus node, String digest, String after) {
-        TokenSet set = present;
+        TokenSet set = current;
         if (set.digest().equals(digest)) {
             return new TokenPage(node, set.digest(), List.of(), false);
         }

@@ -37,10 +37,10 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     /** Maximum callers in one message. */
     private static final int CALLERS_MAX = 1_000;
 
-    private final QuotaTerms terms;
+    private final QuotaTerms config;
     private final CallerQuotas shares;
     private final QuotaAccounts accounts;
-    private final Ownership state;
+    private final Ownership ownership;
     private final PeerLookup<QuotaPeer> peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
@@ -49,10 +49,10 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     /** @param peers the other nodes, without the stalled ones */
     public Quotas(
             QuotaTerms terms, Ownership state, PeerLookup<QuotaPeer> peers, Scheduler timer, LongSupplier ticker) {
-        this.terms = terms;
+        this.config = terms;
         this.shares = new CallerQuotas(terms);
         this.accounts = new QuotaAccounts(terms);
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;
@@ -60,7 +60,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
 
     /** Takes one permit from the caller's local share. Returns false if none is left. */
     public boolean take(String caller) {
-        return !terms.isLimited() || shares.take(caller, ticker.getAsLong());
+        return !config.isLimited() || shares.take(caller, ticker.getAsLong());
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
         List<Long> drawn = new ArrayList<>(callers.size());
         for (int i = 0; i < callers.size(); i++) {
             drawn.add(
-                    terms.isLimited()
+                    config.isLimited()
                             ? accounts.draw(callers.get(i), wanted.get(i), ticker.getAsLong())
                             : wanted.get(i));
         }
@@ -82,7 +82,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     }
 
     public void start() {
-        if (terms.isLimited()) {
+        if (config.isLimited()) {
             timer.after(ROUND, this::round);
         }
     }
@@ -93,7 +93,7 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
     }
 
     private void round() {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         shares.nodes(view.reachable().size());
         Map<String, Map<String, Long>> byNode = new LinkedHashMap<>();
         shares.wanted(CALLERS_MAX, ticker.getAsLong()).forEach((caller, want) -> {

@@ -9,30 +9,30 @@ import java.util.List;
  * The entries for which this node has complete data: those whose writes it has received without interruption since a
  * state transfer copied them. Immutable.
  *
- * @param fillings for each state transfer, the ownership it was made for and each later one. An entry is covered if
+ * @param transfers for each state transfer, the ownership it was made for and each later one. An entry is covered if
  *     this node owned it in every step of one history. A step lists placements, of which one is enough.
  */
-public record Coverage(String self, List<List<List<Placement>>> fillings) {
+public record Coverage(String self, List<List<List<Placement>>> transfers) {
 
     private static final int FILLINGS_MAX = 8;
     private static final int STEPS_MAX = 64;
 
     public Coverage {
-        fillings = List.copyOf(fillings);
+        transfers = List.copyOf(transfers);
     }
 
     static Coverage nothing(String self) {
         return new Coverage(self, List.of());
     }
 
-    static Coverage filled(String self, List<Placement> step) {
+    static Coverage transferred(String self, List<Placement> step) {
         return new Coverage(self, List.of(List.of(step)));
     }
 
     /** Returns the coverage after an ownership change, which can only shrink it. */
     Coverage and(List<Placement> step) {
         List<List<List<Placement>>> after = new ArrayList<>();
-        for (List<List<Placement>> filling : fillings) {
+        for (List<List<Placement>> filling : transfers) {
             if (filling.size() < STEPS_MAX) {
                 List<List<Placement>> longer = new ArrayList<>(filling);
                 longer.add(step);
@@ -44,7 +44,7 @@ public record Coverage(String self, List<List<List<Placement>>> fillings) {
 
     /** Returns the coverage after another state transfer, which can only extend it. */
     Coverage or(List<Placement> step) {
-        List<List<List<Placement>>> more = new ArrayList<>(fillings);
+        List<List<List<Placement>>> more = new ArrayList<>(transfers);
         if (more.size() == FILLINGS_MAX) {
             more.remove(0);
         }
@@ -53,7 +53,7 @@ public record Coverage(String self, List<List<List<Placement>>> fillings) {
     }
 
     public boolean covers(String entry) {
-        for (List<List<Placement>> filling : fillings) {
+        for (List<List<Placement>> filling : transfers) {
             if (coversAll(filling, entry)) {
                 return true;
             }

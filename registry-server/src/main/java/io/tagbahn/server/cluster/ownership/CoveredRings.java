@@ -27,9 +27,9 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
     }
 
     /** Adds the rings of a view for which state transfer has finished. */
-    CoveredRings filledFor(ClusterView view) {
-        CoveredRings more = with(view.nextRing());
-        return view.nextRing().equals(view.readRing()) ? more : more.with(view.readRing());
+    CoveredRings afterTransfer(ClusterView view) {
+        CoveredRings more = with(view.pendingRing());
+        return view.pendingRing().equals(view.currentRing()) ? more : more.with(view.currentRing());
     }
 
     /**
@@ -37,17 +37,18 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
      *
      * @param actedOn the rings to whose owners all other nodes certainly still send writes
      */
-    CoveredRings seenBy(ClusterView before, ClusterView view, Set<Ring> actedOn) {
+    CoveredRings afterViewChange(ClusterView before, ClusterView view, Set<Ring> actedOn) {
         // A joining node knows only the rings it finds, so it sends no writes to the owners on earlier ones.
         Set<Ring> told = joins(before, view)
-                ? new HashSet<>(List.of(before.readRing(), before.nextRing(), view.readRing(), view.nextRing()))
+                ? new HashSet<>(
+                        List.of(before.currentRing(), before.pendingRing(), view.currentRing(), view.pendingRing()))
                 : actedOn;
         CoveredRings kept = new CoveredRings(rings.stream()
                 .filter(ring -> told.contains(ring)
-                        || ring.members().containsAll(view.nextRing().members()))
+                        || ring.members().containsAll(view.pendingRing().members()))
                 .toList());
-        for (Ring ring : List.of(view.readRing(), view.nextRing())) {
-            if (kept.rings().stream().anyMatch(whole -> wantsNoMore(ring, whole, view.self()))) {
+        for (Ring ring : List.of(view.currentRing(), view.pendingRing())) {
+            if (kept.rings().stream().anyMatch(whole -> requiresNoMore(ring, whole, view.self()))) {
                 kept = kept.with(ring);
             }
         }
@@ -58,7 +59,7 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
      * A larger ring requires less of each member of the smaller one. That proves nothing for a node outside the smaller
      * ring.
      */
-    private static boolean wantsNoMore(Ring larger, Ring smaller, String node) {
+    private static boolean requiresNoMore(Ring larger, Ring smaller, String node) {
         return smaller.member(node).isPresent() && larger.members().containsAll(smaller.members());
     }
 

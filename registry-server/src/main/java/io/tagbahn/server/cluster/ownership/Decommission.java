@@ -22,7 +22,7 @@ public final class Decommission {
 
     private static final Duration LEAVE_STEP = Duration.ofMillis(50);
 
-    private final Ownership state;
+    private final Ownership ownership;
     private final Membership membership;
     private final Replicas peers;
     private final ClusterConfig config;
@@ -30,7 +30,7 @@ public final class Decommission {
 
     public Decommission(
             Ownership state, Membership membership, Replicas peers, ClusterConfig config, LongSupplier ticker) {
-        this.state = state;
+        this.ownership = state;
         this.membership = membership;
         this.peers = peers;
         this.config = config;
@@ -42,7 +42,7 @@ public final class Decommission {
      * not run on a thread that serves requests.
      */
     public void leave() {
-        if (!state.view().isAlone()) {
+        if (!ownership.view().isAlone()) {
             long endNanos = ticker.getAsLong() + config.handover().toNanos();
             beginLeaving();
             while (ticker.getAsLong() - endNanos < 0
@@ -62,11 +62,11 @@ public final class Decommission {
 
     /** Returns true once every responsive node is bootstrapped for the ring without this node. */
     public CompletionStage<Boolean> othersHaveTakenOver(long endNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
             return CompletableFuture.completedFuture(true); // no node is left to take over
         }
-        if (view.nextRing().member(view.self()).isPresent()) {
+        if (view.pendingRing().member(view.self()).isPresent()) {
             return CompletableFuture.completedFuture(false); // this node's own view does not show the announcement yet
         }
         AtomicBoolean all = new AtomicBoolean(true);
@@ -80,7 +80,7 @@ public final class Decommission {
                     .hello(Math.min(
                             endNanos, ticker.getAsLong() + config.peerTimeout().toNanos()))
                     .whenComplete((there, error) -> {
-                        if (error != null || !there.filled() || there.ring() != view.hash()) {
+                        if (error != null || !there.bootstrapped() || there.ring() != view.hash()) {
                             all.set(false);
                         }
                     }));

@@ -22,7 +22,7 @@ public final class DroppedCopies {
     private final int ranks;
     private final Map<String, Set<Integer>> agreed = new HashMap<>();
     private volatile boolean lacking;
-    private long refusals;
+    private long rejections;
 
     /** @param ranks number of home ranks; each is compared separately */
     DroppedCopies(int ranks) {
@@ -34,8 +34,8 @@ public final class DroppedCopies {
     }
 
     /** Records that the store rejected a copy. */
-    synchronized void refused() {
-        refusals++;
+    synchronized void rejected() {
+        rejections++;
         agreed.clear();
         if (!lacking) {
             lacking = true;
@@ -45,8 +45,8 @@ public final class DroppedCopies {
     }
 
     /** Returns the count of rejections, to pass to {@link #compared} when a comparison that starts now has ended. */
-    public synchronized long refusals() {
-        return refusals;
+    public synchronized long rejections() {
+        return rejections;
     }
 
     /**
@@ -58,7 +58,7 @@ public final class DroppedCopies {
      */
     synchronized void compared(String other, int rank, long refusalsBefore, boolean agrees, Set<String> others) {
         boolean counts = others.contains(other) && rank >= 0 && rank < ranks;
-        if (!lacking || !counts || refusalsBefore != refusals) {
+        if (!lacking || !counts || refusalsBefore != rejections) {
             return;
         }
         Set<Integer> of = agreed.get(other);

@@ -18,7 +18,7 @@ final class LostMembers {
     private final Set<String> lost = new HashSet<>();
 
     /** Notes the members that crashed or restarted between two views. */
-    void see(ClusterView before, ClusterView now) {
+    void observe(ClusterView before, ClusterView now) {
         for (Map.Entry<String, ClusterMember> entry : before.reachable().entrySet()) {
             NodeStage then = entry.getValue().stage();
             ClusterMember member = now.reachable().get(entry.getKey());
@@ -30,7 +30,7 @@ final class LostMembers {
     }
 
     /** Returns true if at least this many members were lost, and resets the count. */
-    boolean take(int most) {
+    boolean resetAndReached(int most) {
         boolean tooMany = lost.size() >= most;
         lost.clear();
         return tooMany;

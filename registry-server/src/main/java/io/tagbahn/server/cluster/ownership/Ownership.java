@@ -48,56 +48,56 @@ public final class Ownership {
     /** Maximum previous rings that listings can fall back on during state transfer for the current one. */
     private static final int PAST_MAX = 4;
 
-    private static final Duration BEAT = Duration.ofMillis(100);
+    private static final Duration PAUSE_CHECK_INTERVAL = Duration.ofMillis(100);
     /** How often a bootstrapped node polls its readiness conditions. */
-    private static final Duration UNTIL_KNOWN = Duration.ofMillis(20);
+    private static final Duration READINESS_POLL = Duration.ofMillis(20);
 
     /** Minimum time between two state transfers caused by missed writes. Restarting more often gains nothing. */
-    private static final Duration DOUBTS_APART = Duration.ofSeconds(2);
+    private static final Duration RETRANSFER_INTERVAL_MIN = Duration.ofSeconds(2);
 
     private static final Duration WALK_DEADLINE = Duration.ofMinutes(1);
 
     /** Minimum time between two view updates. When many nodes join or leave, the notifications arrive one by one. */
-    private static final Duration UPDATES_APART = Duration.ofMillis(20);
+    private static final Duration UPDATE_INTERVAL_MIN = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(Ownership.class);
 
     private final String self;
     private final Membership membership;
     private final ClusterConfig config;
-    private final LocalStore replica;
+    private final LocalStore local;
     private final Scheduler timer;
     private final LongSupplier ticker;
-    private final AtomicBoolean updateWaits = new AtomicBoolean();
+    private final AtomicBoolean updateScheduled = new AtomicBoolean();
     private volatile long nextUpdateNanos;
     private final AtomicReference<ClusterView> view = new AtomicReference<>();
     private final List<Recent> recent = new ArrayList<>();
     private final List<Ring> past = new ArrayList<>();
     private final LostMembers losses = new LostMembers();
-    private final DroppedCopies shortfall = new DroppedCopies(ClusterView.HOMES);
-    private volatile boolean unsure;
-    private volatile long unsureUntilNanos;
+    private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
+    private volatile boolean degraded;
+    private volatile long degradedUntilNanos;
     /** Set if this node was alone when it learned that it may have missed writes. */
-    private boolean doubted;
+    private boolean missedWritesWhileAlone;
     /** Earliest time for the next state transfer caused by missed writes. */
-    private long nextDoubtNanos;
+    private long nextRetransferNanos;
     /** True while such a transfer waits for that time. */
-    private boolean doubtWaits;
+    private boolean retransferScheduled;
 
     private volatile Coverage coverage;
-    private volatile CoveredRings whole = CoveredRings.NONE;
-    private volatile boolean filled;
-    private volatile boolean refitted = true;
+    private volatile CoveredRings coveredRings = CoveredRings.NONE;
+    private volatile boolean bootstrapped;
+    private volatile boolean ownershipApplied = true;
     private @Nullable Replicas peers;
-    private @Nullable StateTransfer filler;
-    private BooleanSupplier knowsOntologies = () -> true;
-    private Runnable reunion = () -> {};
+    private @Nullable StateTransfer stateTransfer;
+    private BooleanSupplier readiness = () -> true;
+    private Runnable partitionHealedListener = () -> {};
     /** True from the healing of a partition until only one ring is in use. */
-    private boolean reuniting;
+    private boolean healing;
 
-    private long refits;
+    private long ownershipChanges;
     private boolean started;
-    private boolean awaitingOntologies;
+    private boolean awaitingReadiness;
     private volatile boolean closed;
 
     private record Recent(Ring ring, long untilNanos) {}
@@ -112,13 +112,13 @@ public final class Ownership {
         this.self = self;
         this.membership = membership;
         this.config = config;
-        this.replica = replica;
+        this.local = replica;
         this.timer = timer;
         this.ticker = ticker;
         this.coverage = Coverage.nothing(self);
-        this.nextDoubtNanos = ticker.getAsLong();
+        this.nextRetransferNanos = ticker.getAsLong();
         this.nextUpdateNanos = ticker.getAsLong();
-        replica.onRefusal(shortfall::refused);
+        replica.onRejection(droppedCopies::rejected);
         view.set(ClusterView.of(self, membership.members(), config.replicas(), List.of(), List.of()));
     }
 
@@ -126,8 +126,8 @@ public final class Ownership {
      * Sets the listener that runs when a partition has healed and the ring is stable again. Call before {@link #start}.
      * The listener must not block.
      */
-    public void onReunion(Runnable listener) {
-        reunion = listener;
+    public void onPartitionHealed(Runnable listener) {
+        partitionHealedListener = listener;
     }
 
     /**
@@ -136,64 +136,65 @@ public final class Ownership {
      */
     public void start(Replicas reached, StateTransfer filling, BooleanSupplier ontologiesKnown) {
         peers = reached;
-        filler = filling;
-        knowsOntologies = ontologiesKnown;
+        stateTransfer = filling;
+        readiness = ontologiesKnown;
         membership.onChange(this::updateLater);
-        membership.onTakenForDead(() -> later(() -> doubtAll("other members declared this node dead")));
+        membership.onDeclaredDead(() -> later(() -> markUnconfirmed("other members declared this node dead")));
         update();
-        beat(ticker.getAsLong());
+        detectPauses(ticker.getAsLong());
     }
 
     /**
      * Detects pauses of this process. Other nodes do not wait for a stalled node, so it cannot know which writes it
      * missed.
      */
-    private void beat(long beforeNanos) {
-        timer.after(BEAT, () -> {
+    private void detectPauses(long beforeNanos) {
+        timer.after(PAUSE_CHECK_INTERVAL, () -> {
             long nowNanos = ticker.getAsLong();
-            if (nowNanos - beforeNanos - BEAT.toNanos() > config.peerTimeout().toNanos()) {
-                doubtAll("this process was paused for "
+            if (nowNanos - beforeNanos - PAUSE_CHECK_INTERVAL.toNanos()
+                    > config.peerTimeout().toNanos()) {
+                markUnconfirmed("this process was paused for "
                         + Duration.ofNanos(nowNanos - beforeNanos).toMillis() + " ms");
             }
-            beat(nowNanos);
+            detectPauses(nowNanos);
         });
     }
 
     /** Marks all local data as unconfirmed and restarts state transfer, because this node may have missed writes. */
-    private synchronized void doubtAll(String why) {
+    private synchronized void markUnconfirmed(String why) {
         ClusterView now = view();
-        doubted = now.isAlone();
-        if (!doubted) {
+        missedWritesWhileAlone = now.isAlone();
+        if (!missedWritesWhileAlone) {
             log.warn("{}; restarting state transfer", why);
             coverage = Coverage.nothing(self);
-            whole = CoveredRings.NONE;
-            filled = false;
-            replica.write(ticker.getAsLong() + WALK_DEADLINE.toNanos(), (store, at) -> {
+            coveredRings = CoveredRings.NONE;
+            bootstrapped = false;
+            local.write(ticker.getAsLong() + WALK_DEADLINE.toNanos(), (store, at) -> {
                 store.markAllUnconfirmed();
                 return null;
             });
-            Objects.requireNonNull(filler).abandon();
-            long waitNanos = nextDoubtNanos - ticker.getAsLong();
+            Objects.requireNonNull(stateTransfer).abandon();
+            long waitNanos = nextRetransferNanos - ticker.getAsLong();
             if (waitNanos <= 0) {
-                fillForDoubt();
-            } else if (!doubtWaits) {
-                doubtWaits = true;
-                timer.after(Duration.ofNanos(waitNanos), this::fillForDoubt);
+                retransfer();
+            } else if (!retransferScheduled) {
+                retransferScheduled = true;
+                timer.after(Duration.ofNanos(waitNanos), this::retransfer);
             }
         }
     }
 
-    private synchronized void fillForDoubt() {
-        doubtWaits = false;
-        nextDoubtNanos = ticker.getAsLong() + DOUBTS_APART.toNanos();
-        Objects.requireNonNull(filler).fill(view());
+    private synchronized void retransfer() {
+        retransferScheduled = false;
+        nextRetransferNanos = ticker.getAsLong() + RETRANSFER_INTERVAL_MIN.toNanos();
+        Objects.requireNonNull(stateTransfer).start(view());
     }
 
     /**
      * Returns the members that appear as READY without having joined: a partition separated them from this node until
      * now.
      */
-    private List<ClusterMember> reunited(ClusterView before, ClusterView now) {
+    private List<ClusterMember> rejoinedMembers(ClusterView before, ClusterView now) {
         ClusterMember me = before.reachable().get(self);
         if (me == null || me.stage() == NodeStage.JOINING) {
             return List.of();
@@ -208,20 +209,20 @@ public final class Ownership {
      * If too many nodes were lost together, marks results as degraded for one default lease. By then heartbeats have
      * restored every live instance.
      */
-    private void settleLosses() {
-        if (losses.take(Math.max(config.replicas(), ClusterView.HOMES))) {
-            Duration until = replica.leaseDefault();
+    private void degradeIfTooManyLost() {
+        if (losses.resetAndReached(Math.max(config.replicas(), ClusterView.HOMES))) {
+            Duration until = local.leaseDefault();
             log.warn("too many nodes were lost at once; results are marked degraded for {} s", until.toSeconds());
-            unsure = true;
+            degraded = true;
             long untilNanos = ticker.getAsLong() + until.toNanos();
-            unsureUntilNanos = untilNanos;
-            timer.after(until, () -> unsure = unsureUntilNanos != untilNanos);
+            degradedUntilNanos = untilNanos;
+            timer.after(until, () -> degraded = degradedUntilNanos != untilNanos);
         }
     }
 
     /** Returns true if data may be missing from the whole cluster, not only from this node. */
-    public boolean isUnsure() {
-        return unsure;
+    public boolean isDegraded() {
+        return degraded;
     }
 
     /**
@@ -229,11 +230,11 @@ public final class Ownership {
      * once.
      */
     private void updateLater() {
-        if (updateWaits.compareAndSet(false, true)) {
+        if (updateScheduled.compareAndSet(false, true)) {
             long nowNanos = ticker.getAsLong();
             timer.after(Duration.ofNanos(Math.max(0, nextUpdateNanos - nowNanos)), () -> {
-                updateWaits.set(false);
-                nextUpdateNanos = ticker.getAsLong() + UPDATES_APART.toNanos();
+                updateScheduled.set(false);
+                nextUpdateNanos = ticker.getAsLong() + UPDATE_INTERVAL_MIN.toNanos();
                 update();
             });
         }
@@ -249,29 +250,32 @@ public final class Ownership {
     }
 
     public Coverage coverage() {
-        return unsure || shortfall.isLacking() ? Coverage.nothing(self) : coverage;
+        return degraded || droppedCopies.isLacking() ? Coverage.nothing(self) : coverage;
     }
 
     /** Returns the status that this node attaches to every response. */
-    public ReplicaStatus node() {
+    public ReplicaStatus status() {
         ClusterView now = view();
-        boolean lacking = shortfall.isLacking();
+        boolean lacking = droppedCopies.isLacking();
         return new ReplicaStatus(
-                now.hash(), filled && !lacking, replica.isHolding(), unsure || lacking ? List.of() : whole.hashes());
+                now.hash(),
+                bootstrapped && !lacking,
+                local.isSelfPreserving(),
+                degraded || lacking ? List.of() : coveredRings.hashes());
     }
 
     /** Returns true if state transfer has finished. The store may still have dropped copies for lack of capacity. */
-    public boolean isFilled() {
-        return filled;
+    public boolean isBootstrapped() {
+        return bootstrapped;
     }
 
-    public DroppedCopies shortfall() {
-        return shortfall;
+    public DroppedCopies droppedCopies() {
+        return droppedCopies;
     }
 
     /** Records the result of another node's anti-entropy comparison with this one. */
     public void compared(String other, int rank, long refusalsBefore, boolean agrees) {
-        shortfall.compared(other, rank, refusalsBefore, agrees, others(view()));
+        droppedCopies.compared(other, rank, refusalsBefore, agrees, others(view()));
     }
 
     private Set<String> others(ClusterView of) {
@@ -281,8 +285,8 @@ public final class Ownership {
     }
 
     /** Returns true if the store may contain entries that this node does not own. */
-    public boolean mayHoldOthers() {
-        return !refitted || !view().isStable();
+    public boolean mayStoreUnowned() {
+        return !ownershipApplied || !view().isStable();
     }
 
     synchronized void update() {
@@ -291,56 +295,57 @@ public final class Ownership {
         List<ClusterMember> members = membership.members();
         ClusterView before = view();
         ClusterView bare = before.changed(members, List.of(), List.of());
-        Ring read = bare.readRing();
-        if (!read.equals(before.readRing())) {
-            past.add(0, before.readRing());
+        Ring read = bare.currentRing();
+        if (!read.equals(before.currentRing())) {
+            past.add(0, before.currentRing());
             if (past.size() > PAST_MAX) {
                 past.remove(PAST_MAX);
             }
-            actOn(before.readRing(), nowNanos);
+            keepWritingTo(before.currentRing(), nowNanos);
         }
-        if (!bare.nextRing().equals(before.nextRing()) && !before.nextRing().equals(before.readRing())) {
+        if (!bare.pendingRing().equals(before.pendingRing())
+                && !before.pendingRing().equals(before.currentRing())) {
             // Other nodes may already have made the previous pending ring their current one.
-            actOn(before.nextRing(), nowNanos);
+            keepWritingTo(before.pendingRing(), nowNanos);
         }
         ClusterView now =
                 bare.changed(members, recent.stream().map(Recent::ring).toList(), past);
         // Update the coverage first: no reader may see the new ring together with the bootstrapped flag of the old one.
-        cover(before, now);
+        updateCoverage(before, now);
         view.set(now);
-        if (filled && now.isStable() && !now.isFilling()) {
-            settleLosses();
+        if (bootstrapped && now.isStable() && !now.hasJoiningMembers()) {
+            degradeIfTooManyLost();
         }
         Objects.requireNonNull(peers).keepOnly(now.reachable());
-        shortfall.keepOnly(others(now));
+        droppedCopies.keepOnly(others(now));
         if (!started || !now.writeRings().equals(before.writeRings())) {
             started = true;
-            refit(now);
+            applyOwnershipChange(now);
         } else {
-            goOn();
+            resume();
         }
-        List<ClusterMember> back = reunited(before, now);
-        reuniting |= !back.isEmpty();
-        if (doubted && !now.isAlone()) {
-            doubtAll("other members declared this node dead while it was alone");
+        List<ClusterMember> back = rejoinedMembers(before, now);
+        healing |= !back.isEmpty();
+        if (missedWritesWhileAlone && !now.isAlone()) {
+            markUnconfirmed("other members declared this node dead while it was alone");
         } else if (back.stream().anyMatch(member -> !before.knows(member.id()))) {
-            doubtAll("a partition has healed");
+            markUnconfirmed("a partition has healed");
         }
-        if (reuniting && now.isStable()) {
-            reuniting = false;
-            reunion.run();
+        if (healing && now.isStable()) {
+            healing = false;
+            partitionHealedListener.run();
         }
     }
 
     /** Continues after a view change that left the rings as they were, so work in progress stays valid. */
-    private void goOn() {
-        if (refitted) {
-            refitted(refits);
+    private void resume() {
+        if (ownershipApplied) {
+            onOwnershipApplied(ownershipChanges);
         }
     }
 
     /** Keeps sending writes to the owners on a previous ring for the settle period. */
-    private void actOn(Ring ring, long nowNanos) {
+    private void keepWritingTo(Ring ring, long nowNanos) {
         recent.add(new Recent(ring, nowNanos + config.settle().toNanos()));
         if (recent.size() > RECENT_MAX) {
             recent.remove(0);
@@ -353,9 +358,9 @@ public final class Ownership {
      * Returns the rings that all nodes certainly still write to. Other nodes may have switched rings earlier than this
      * one, and so drop the old ones earlier, but not by more than half the settle period.
      */
-    private Set<Ring> actedOn(ClusterView now) {
+    private Set<Ring> ringsInUse(ClusterView now) {
         long sinceNanos = ticker.getAsLong() + config.settle().dividedBy(2).toNanos();
-        Set<Ring> rings = new HashSet<>(List.of(now.readRing(), now.nextRing()));
+        Set<Ring> rings = new HashSet<>(List.of(now.currentRing(), now.pendingRing()));
         for (Recent ring : recent) {
             if (ring.untilNanos() - sinceNanos > 0) {
                 rings.add(ring.ring());
@@ -364,23 +369,24 @@ public final class Ownership {
         return rings;
     }
 
-    private void cover(ClusterView before, ClusterView now) {
-        boolean staysOn = now.nextRing().member(self).isPresent();
-        if (staysOn && !now.nextRing().members().containsAll(before.nextRing().members())) {
+    private void updateCoverage(ClusterView before, ClusterView now) {
+        boolean staysOn = now.pendingRing().member(self).isPresent();
+        if (staysOn
+                && !now.pendingRing().members().containsAll(before.pendingRing().members())) {
             // A member left, so this node may own more than before.
-            coverage = coverage.and(now.toFill());
-            filled = false;
+            coverage = coverage.and(now.transferPlacements());
+            bootstrapped = false;
         }
-        if (staysOn && filled && now.isStable()) {
-            coverage = Coverage.filled(self, now.toFill());
+        if (staysOn && bootstrapped && now.isStable()) {
+            coverage = Coverage.transferred(self, now.transferPlacements());
         }
-        whole = staysOn ? whole.seenBy(before, now, actedOn(now)) : whole;
-        losses.see(before, now);
-        if (!now.nextRing().equals(before.nextRing())) {
+        coveredRings = staysOn ? coveredRings.afterViewChange(before, now, ringsInUse(now)) : coveredRings;
+        losses.observe(before, now);
+        if (!now.pendingRing().equals(before.pendingRing())) {
             log.info(
                     "the ring has {} members: {}",
-                    now.nextRing().size(),
-                    now.nextRing().members().stream().map(RingMember::id).toList());
+                    now.pendingRing().size(),
+                    now.pendingRing().members().stream().map(RingMember::id).toList());
         }
     }
 
@@ -388,11 +394,11 @@ public final class Ownership {
      * Applies an ownership change to the store: posts the newly owned entries of local records, and drops postings that
      * this node no longer owns.
      */
-    private void refit(ClusterView now) {
-        refitted = false;
-        long refit = ++refits;
+    private void applyOwnershipChange(ClusterView now) {
+        ownershipApplied = false;
+        long refit = ++ownershipChanges;
         long deadlineNanos = ticker.getAsLong() + WALK_DEADLINE.toNanos();
-        CompletionStage<Void> owned = replica.write(deadlineNanos, (store, at) -> {
+        CompletionStage<Void> owned = local.write(deadlineNanos, (store, at) -> {
             if (now.isAlone() || now.ownsAllForWrites()) {
                 store.ownAll(!now.isAlone());
             } else {
@@ -400,14 +406,14 @@ public final class Ownership {
             }
             return null;
         });
-        owned.thenCompose(done -> replica.walk(deadlineNanos, (store, bucket, at) -> {
+        owned.thenCompose(done -> local.walk(deadlineNanos, (store, bucket, at) -> {
                     for (InstanceSnapshot held : store.snapshots(bucket, Optional.empty(), at)) {
                         store.releasePosted(held.id(), at);
                     }
                 }))
                 .whenComplete((done, error) -> {
                     if (error == null) {
-                        later(() -> refitted(refit));
+                        later(() -> onOwnershipApplied(refit));
                     } else if (!closed) {
                         log.warn(
                                 "could not apply an ownership change; will retry: {}",
@@ -417,16 +423,17 @@ public final class Ownership {
                 });
     }
 
-    private synchronized void refitted(long refit) {
-        if (refit != refits) {
+    private synchronized void onOwnershipApplied(long refit) {
+        if (refit != ownershipChanges) {
             return; // superseded by a newer view
         }
-        refitted = true;
+        ownershipApplied = true;
         ClusterView now = view();
-        if (filled) {
-            ready();
-        } else if (!doubtWaits && !Objects.requireNonNull(filler).isFor(now)) {
-            filler.fill(now);
+        if (bootstrapped) {
+            advanceStage();
+        } else if (!retransferScheduled
+                && !Objects.requireNonNull(stateTransfer).isFor(now)) {
+            stateTransfer.start(now);
         }
     }
 
@@ -435,18 +442,18 @@ public final class Ownership {
      *
      * @param filling the transfer's sequence number; ignored if a newer transfer has started
      */
-    void filled(ClusterView of, long filling) {
-        later(() -> fill(of, filling));
+    void transferFinished(ClusterView of, long filling) {
+        later(() -> completeTransfer(of, filling));
     }
 
-    private synchronized void fill(ClusterView of, long filling) {
-        boolean last = Objects.requireNonNull(filler).isLast(filling);
-        if (last && of.nextRing().equals(view().nextRing())) {
-            settleLosses();
-            coverage = coverage.or(of.toFill());
-            whole = whole.filledFor(of);
-            filled = true;
-            ready();
+    private synchronized void completeTransfer(ClusterView of, long filling) {
+        boolean last = Objects.requireNonNull(stateTransfer).isLast(filling);
+        if (last && of.pendingRing().equals(view().pendingRing())) {
+            degradeIfTooManyLost();
+            coverage = coverage.or(of.transferPlacements());
+            coveredRings = coveredRings.afterTransfer(of);
+            bootstrapped = true;
+            advanceStage();
         }
     }
 
@@ -454,29 +461,29 @@ public final class Ownership {
      * Advances this node's stage. It stays JOINING until the readiness conditions hold, and FILLED until no member is
      * JOINING.
      */
-    private void ready() {
+    private void advanceStage() {
         ClusterView now = view();
         ClusterMember me = now.reachable().get(self);
         if (me == null) {
             return;
         }
-        if (me.stage() == NodeStage.JOINING && !knowsOntologies.getAsBoolean()) {
-            if (!awaitingOntologies) {
-                awaitingOntologies = true;
-                timer.after(UNTIL_KNOWN, this::readyIfFilled);
+        if (me.stage() == NodeStage.JOINING && !readiness.getAsBoolean()) {
+            if (!awaitingReadiness) {
+                awaitingReadiness = true;
+                timer.after(READINESS_POLL, this::recheckReadiness);
             }
         } else if (me.stage() == NodeStage.JOINING) {
             log.info("this node has the data it owns");
             later(() -> membership.announce(NodeStage.FILLED));
-        } else if (me.stage() == NodeStage.FILLED && !now.isFilling()) {
+        } else if (me.stage() == NodeStage.FILLED && !now.hasJoiningMembers()) {
             later(() -> membership.announce(NodeStage.READY));
         }
     }
 
-    private synchronized void readyIfFilled() {
-        awaitingOntologies = false;
-        if (filled && refitted) {
-            ready();
+    private synchronized void recheckReadiness() {
+        awaitingReadiness = false;
+        if (bootstrapped && ownershipApplied) {
+            advanceStage();
         }
     }
 
@@ -488,6 +495,6 @@ public final class Ownership {
     /** Returns true if this node is on the current ring, so that other nodes read from it. */
     public boolean isReady() {
         ClusterView now = view();
-        return now.readRing().member(self).isPresent() && !now.isJoining(self);
+        return now.currentRing().member(self).isPresent() && !now.isJoining(self);
     }
 }

@@ -50,8 +50,8 @@ public final class StateTransfer {
     private static final Duration BEGIN_AFTER_EACH = Duration.ofMillis(8);
 
     private static final Duration PAGE_DEADLINE = Duration.ofSeconds(5);
-    private static final Duration AGAIN = Duration.ofMillis(100);
-    private static final Duration AGAIN_MAX = Duration.ofSeconds(1);
+    private static final Duration RETRY_MIN = Duration.ofMillis(100);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(1);
     private static final int DOUBLINGS_MAX = 4;
     private static final Duration SWEEP_DEADLINE = Duration.ofMinutes(1);
     /** How long to keep trying a member that only other nodes can reach. */
@@ -59,18 +59,18 @@ public final class StateTransfer {
 
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
 
-    private final Ownership state;
-    private final LocalStore replica;
+    private final Ownership ownership;
+    private final LocalStore local;
     private final Replicas peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
-    private long filling;
+    private long sequence;
     private Set<String> unfinished = Set.of();
     /** The nodes that have data to copy. */
     private Set<String> sources = Set.of();
     /** The sources whose own data may be incomplete for the ring. */
-    private Set<String> doubtful = Set.of();
+    private Set<String> incomplete = Set.of();
     /** True if unconfirmed data must be dropped when the copy ends. */
     private boolean sweeping;
 
@@ -84,8 +84,8 @@ public final class StateTransfer {
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.state = state;
-        this.replica = replica;
+        this.ownership = state;
+        this.local = replica;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;
@@ -94,29 +94,29 @@ public final class StateTransfer {
 
     /** Cancels the transfer in progress. Local data stays unconfirmed until a later transfer confirms it. */
     synchronized void abandon() {
-        filling++;
+        sequence++;
         target = null;
         sweeping = true;
     }
 
     /** Starts a transfer, replacing any that is in progress. */
-    void fill(ClusterView view) {
+    void start(ClusterView view) {
         Set<String> others = new LinkedHashSet<>(view.reachable().keySet());
         others.remove(view.self());
         long mine;
         synchronized (this) {
-            mine = ++filling;
+            mine = ++sequence;
             target = view;
             unfinished = new LinkedHashSet<>(others);
             sources = new LinkedHashSet<>();
-            doubtful = new HashSet<>();
+            incomplete = new HashSet<>();
         }
         if (others.isEmpty()) {
-            filled(view, mine);
+            finish(view, mine);
         } else {
             timer.after(BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())), () -> {
                 long nowNanos = ticker.getAsLong();
-                others.forEach(other -> agree(new Waiting(view, other, mine, AGAIN, nowNanos)));
+                others.forEach(other -> awaitSameRing(new Waiting(view, other, mine, RETRY_MIN, nowNanos)));
             });
         }
     }
@@ -125,14 +125,14 @@ public final class StateTransfer {
     private void copy(ClusterView view, long mine) {
         List<String> from;
         synchronized (this) {
-            if (mine != filling) {
+            if (mine != sequence) {
                 return;
             }
             from = List.copyOf(sources);
             unfinished = new LinkedHashSet<>(sources);
         }
         if (from.isEmpty()) {
-            filled(view, mine);
+            finish(view, mine);
         }
         from.forEach(source -> page(new Page(view, source, ScanCursor.START, mine, 0)));
     }
@@ -142,52 +142,53 @@ public final class StateTransfer {
      * then.
      */
     private synchronized void giveUp(long mine) {
-        if (mine == filling) {
+        if (mine == sequence) {
             target = null;
         }
     }
 
-    private boolean isOver(long mine) {
+    private boolean isSuperseded(long mine) {
         return !isLast(mine);
     }
 
     /**
      * The wait for one node to see the same ring.
      *
-     * @param heardNanos time of its last response, or of the first request
+     * @param respondedNanos time of its last response, or of the first request
      */
-    private record Waiting(ClusterView view, String other, long filling, Duration again, long heardNanos) {
+    private record Waiting(ClusterView view, String other, long sequence, Duration delay, long respondedNanos) {
 
         Waiting next(long newHeardNanos) {
-            Duration twice = again.multipliedBy(2);
-            return new Waiting(view, other, filling, twice.compareTo(AGAIN_MAX) < 0 ? twice : AGAIN_MAX, newHeardNanos);
+            Duration twice = delay.multipliedBy(2);
+            return new Waiting(
+                    view, other, sequence, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX, newHeardNanos);
         }
     }
 
-    private void agree(Waiting waiting) {
+    private void awaitSameRing(Waiting waiting) {
         ClusterView view = waiting.view();
         String other = waiting.other();
-        Optional<Replica> asked = peers.get(other, state.view());
-        if (isOver(waiting.filling())) {
+        Optional<Replica> asked = peers.get(other, ownership.view());
+        if (isSuperseded(waiting.sequence())) {
             return;
         }
         if (asked.isEmpty()) {
-            giveUp(waiting.filling());
+            giveUp(waiting.sequence());
             return;
         }
         asked.get().hello(ticker.getAsLong() + PAGE_DEADLINE.toNanos()).whenComplete((node, error) -> {
             long nowNanos = ticker.getAsLong();
             if (error == null && node.ring() == view.hash()) {
-                note(view, other, node, waiting.filling());
-                copyIfAllAgree(view, other, waiting.filling());
-            } else if (error != null && nowNanos - waiting.heardNanos() > UNREACHABLE_MAX.toNanos()) {
+                addSource(view, other, node, waiting.sequence());
+                copyIfAllAgree(view, other, waiting.sequence());
+            } else if (error != null && nowNanos - waiting.respondedNanos() > UNREACHABLE_MAX.toNanos()) {
                 // Other nodes can reach it, or it would not be a member. Anti-entropy delivers the writes it
                 // coordinates.
                 log.warn("node {} is unreachable from this node; continuing state transfer without it", other);
-                copyIfAllAgree(view, other, waiting.filling());
-            } else if (!isOver(waiting.filling())) {
-                Waiting next = waiting.next(error == null ? nowNanos : waiting.heardNanos());
-                timer.after(waiting.again(), () -> agree(next));
+                copyIfAllAgree(view, other, waiting.sequence());
+            } else if (!isSuperseded(waiting.sequence())) {
+                Waiting next = waiting.next(error == null ? nowNanos : waiting.respondedNanos());
+                timer.after(waiting.delay(), () -> awaitSameRing(next));
             }
         });
     }
@@ -203,59 +204,59 @@ public final class StateTransfer {
      *
      * @param failures failed attempts so far
      */
-    private record Page(ClusterView view, String source, ScanCursor place, long filling, int failures) {
+    private record Page(ClusterView view, String source, ScanCursor cursor, long sequence, int failures) {
 
         Page next(ScanCursor newPlace) {
-            return new Page(view, source, newPlace, filling, 0);
+            return new Page(view, source, newPlace, sequence, 0);
         }
 
-        Page again() {
-            return new Page(view, source, place, filling, Math.min(DOUBLINGS_MAX, failures + 1));
+        Page retried() {
+            return new Page(view, source, cursor, sequence, Math.min(DOUBLINGS_MAX, failures + 1));
         }
     }
 
     private void page(Page page) {
-        Optional<Replica> from = peers.get(page.source(), state.view());
-        if (isOver(page.filling())) {
+        Optional<Replica> from = peers.get(page.source(), ownership.view());
+        if (isSuperseded(page.sequence())) {
             return;
         }
         if (from.isEmpty()) {
-            giveUp(page.filling());
+            giveUp(page.sequence());
             return;
         }
         String self = page.view().self();
         from.get()
-                .copies(self, page.place(), ticker.getAsLong() + PAGE_DEADLINE.toNanos())
+                .copies(self, page.cursor(), ticker.getAsLong() + PAGE_DEADLINE.toNanos())
                 .whenComplete((copies, error) -> {
-                    if (isOver(page.filling())) {
+                    if (isSuperseded(page.sequence())) {
                         return;
                     }
                     if (error != null || copies.node().ring() != page.view().hash()) {
                         // A node with another ring would omit entries that it thinks we do not own.
-                        later(page);
+                        retry(page);
                     } else {
-                        take(page, copies);
+                        merge(page, copies);
                     }
                 });
     }
 
     /** Retries with jitter, so that nodes waiting for the same source do not retry in step. */
-    private void later(Page page) {
-        timer.after(untilAgain(page.failures()), () -> page(page.again()));
+    private void retry(Page page) {
+        timer.after(backoff(page.failures()), () -> page(page.retried()));
     }
 
-    private Duration untilAgain(int failures) {
-        long mostNanos = Math.min(AGAIN_MAX.toNanos(), AGAIN.toNanos() << failures);
+    private Duration backoff(int failures) {
+        long mostNanos = Math.min(RETRY_MAX.toNanos(), RETRY_MIN.toNanos() << failures);
         return Duration.ofNanos(mostNanos / 2 + random.nextLong(mostNanos / 2));
     }
 
-    private void take(Page page, CopyPage copies) {
+    private void merge(Page page, CopyPage copies) {
         ClusterView view = page.view();
-        boolean isSure = copies.node().whole().contains(view.hash());
+        boolean isSure = copies.node().completeRings().contains(view.hash());
         if (!isSure) {
-            doubt(page.source(), page.filling());
+            markIncomplete(page.source(), page.sequence());
         }
-        replica.take(
+        local.merge(
                         copies.changes(),
                         change -> isSure && view.homes(change.id()).contains(page.source())
                                 ? LocalStore.Source.HOME
@@ -263,18 +264,18 @@ public final class StateTransfer {
                         ticker.getAsLong() + PAGE_DEADLINE.toNanos())
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        later(page);
+                        retry(page);
                     } else if (copies.next().isPresent()) {
                         page(page.next(copies.next().get()));
-                    } else if (isDone(page.source(), page.filling())) {
-                        sweep(view, page.filling(), 0);
+                    } else if (isDone(page.source(), page.sequence())) {
+                        sweep(view, page.sequence(), 0);
                     }
                 });
     }
 
-    private synchronized void doubt(String source, long mine) {
-        if (mine == filling) {
-            doubtful.add(source);
+    private synchronized void markIncomplete(String source, long mine) {
+        if (mine == sequence) {
+            incomplete.add(source);
         }
     }
 
@@ -283,31 +284,30 @@ public final class StateTransfer {
     private void sweep(ClusterView view, long mine, int failures) {
         Set<String> sure = new HashSet<>();
         synchronized (this) {
-            if (mine != filling) {
+            if (mine != sequence) {
                 return;
             }
             if (sweeping) {
                 sure.addAll(sources);
-                sure.removeAll(doubtful);
+                sure.removeAll(incomplete);
             }
         }
         if (sure.isEmpty()) {
-            filled(view, mine);
+            finish(view, mine);
             return;
         }
-        replica.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
+        local.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
                     for (InstanceSnapshot held : store.unconfirmed(bucket, now)) {
-                        if (isDenied(view.futureHomes(held.id()), sure)) {
+                        if (hasQuorum(view.pendingHomes(held.id()), sure)) {
                             store.apply(new Change.Removal(held.id(), held.generation(), true), now);
                         }
                     }
                 })
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        timer.after(
-                                untilAgain(failures), () -> sweep(view, mine, Math.min(DOUBLINGS_MAX, failures + 1)));
+                        timer.after(backoff(failures), () -> sweep(view, mine, Math.min(DOUBLINGS_MAX, failures + 1)));
                     } else {
-                        filled(view, mine);
+                        finish(view, mine);
                     }
                 });
     }
@@ -315,40 +315,40 @@ public final class StateTransfer {
     /**
      * Returns true if a quorum of the homes supplied complete data, and so would have sent the instance if it existed.
      */
-    private static boolean isDenied(Collection<String> homes, Set<String> sure) {
+    private static boolean hasQuorum(Collection<String> homes, Set<String> sure) {
         return homes.stream().filter(sure::contains).count() > homes.size() / 2;
     }
 
-    private synchronized void note(ClusterView view, String other, ReplicaStatus node, long mine) {
+    private synchronized void addSource(ClusterView view, String other, ReplicaStatus node, long mine) {
         ClusterMember member = view.reachable().get(other);
         // Gossip may lag behind the other node's stage, so trust its own report.
-        if (mine == filling && (node.filled() || member == null || member.stage() != NodeStage.JOINING)) {
+        if (mine == sequence && (node.bootstrapped() || member == null || member.stage() != NodeStage.JOINING)) {
             sources.add(other);
         }
     }
 
     /** Marks a node as done in the current phase. Returns true if it was the last. */
     private synchronized boolean isDone(String node, long mine) {
-        return mine == filling && unfinished.remove(node) && unfinished.isEmpty();
+        return mine == sequence && unfinished.remove(node) && unfinished.isEmpty();
     }
 
     /** Returns true if the transfer in progress is for the same members and rings. */
     synchronized boolean isFor(ClusterView view) {
         ClusterView of = target;
         return of != null
-                && of.nextRing().equals(view.nextRing())
-                && of.readRing().equals(view.readRing())
+                && of.pendingRing().equals(view.pendingRing())
+                && of.currentRing().equals(view.currentRing())
                 && of.reachable().keySet().equals(view.reachable().keySet());
     }
 
     /** Returns true if no transfer has started after the one with this number. */
     synchronized boolean isLast(long mine) {
-        return mine == filling;
+        return mine == sequence;
     }
 
-    private void filled(ClusterView view, long mine) {
+    private void finish(ClusterView view, long mine) {
         synchronized (this) {
-            if (mine != filling) {
+            if (mine != sequence) {
                 return;
             }
             sweeping = false;
@@ -357,6 +357,6 @@ public final class StateTransfer {
         log.info(
                 "state transfer finished; {} other nodes see this node",
                 view.reachable().size() - 1);
-        state.filled(view, mine);
+        ownership.transferFinished(view, mine);
     }
 }

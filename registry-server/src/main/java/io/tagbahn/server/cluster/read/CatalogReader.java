@@ -37,13 +37,13 @@ import java.util.function.BiFunction;
  */
 public final class CatalogReader {
 
-    private final Ownership state;
+    private final Ownership ownership;
     private final Replicas peers;
     private final int charsMax;
 
     /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
     public CatalogReader(Ownership state, Replicas peers, int charsMax) {
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
         this.charsMax = charsMax;
     }
@@ -76,8 +76,8 @@ public final class CatalogReader {
      * the ring.
      */
     public CompletionStage<Position> position(long deadlineNanos) {
-        ClusterView view = state.view();
-        ClusterView.Listed ring = view.listed().get(0);
+        ClusterView view = ownership.view();
+        ClusterView.ListableRing ring = view.listableRings().get(0);
         return new ScatterGather<>(
                         view,
                         peers,
@@ -89,7 +89,7 @@ public final class CatalogReader {
                 .thenApply(answers -> {
                     Map<String, LogPosition> nodes = new TreeMap<>();
                     answers.byNode().forEach((node, changes) -> {
-                        if (answers.whole().contains(node) && isWhole(changes.node(), ring)) {
+                        if (answers.complete().contains(node) && isComplete(changes.node(), ring)) {
                             nodes.put(node, changes.next());
                         }
                     });
@@ -100,8 +100,8 @@ public final class CatalogReader {
                 });
     }
 
-    private static boolean isWhole(ReplicaStatus node, ClusterView.Listed ring) {
-        return !node.holding() && node.whole().contains(ring.hash());
+    private static boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
+        return !node.selfPreserving() && node.completeRings().contains(ring.hash());
     }
 
     /**
@@ -113,15 +113,15 @@ public final class CatalogReader {
      */
     public CompletionStage<Optional<Page>> page(
             Position position, Optional<String> after, int limit, long deadlineNanos) {
-        ClusterView view = state.view();
-        return asked(view, position, (node, replica) -> replica.entries("", after, limit, deadlineNanos))
+        ClusterView view = ownership.view();
+        return sendToAll(view, position, (node, replica) -> replica.entries("", after, limit, deadlineNanos))
                 .thenApply(lists -> lists.map(each -> page(view, position, each, limit)));
     }
 
     private static Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
         Optional<String> last = Optional.empty();
         for (EntryList list : lists.values()) {
-            if (!isWhole(list.node(), view.listed().get(0))) {
+            if (!isComplete(list.node(), view.listableRings().get(0))) {
                 throw incomplete();
             }
             if (list.more()) {
@@ -136,7 +136,7 @@ public final class CatalogReader {
         for (Map.Entry<String, EntryList> node : lists.entrySet()) {
             for (String entry : node.getValue().entries()) {
                 boolean isBehind = last.isPresent() && Utf8.ORDER.compare(entry, last.get()) > 0;
-                if (!isBehind && counts(view, node.getKey(), entry, position)) {
+                if (!isBehind && isAuthoritative(view, node.getKey(), entry, position)) {
                     entries.add(entry);
                 }
             }
@@ -148,7 +148,7 @@ public final class CatalogReader {
     }
 
     /** Sends a request to each node of a position. Returns empty if the position is no longer valid. */
-    private <A> CompletionStage<Optional<Map<String, A>>> asked(
+    private <A> CompletionStage<Optional<Map<String, A>>> sendToAll(
             ClusterView view, Position position, BiFunction<String, Replica, CompletionStage<A>> question) {
         if (position.layout() != view.layout()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -180,8 +180,8 @@ public final class CatalogReader {
      * @return empty if the position is no longer valid; fails with {@link NotReady} if a node cannot be read
      */
     public CompletionStage<Optional<Part>> since(Position position, int limit, long deadlineNanos) {
-        ClusterView view = state.view();
-        return asked(
+        ClusterView view = ownership.view();
+        return sendToAll(
                         view,
                         position,
                         (node, replica) -> replica.changes(
@@ -210,7 +210,7 @@ public final class CatalogReader {
                 return Optional.empty();
             }
             for (LoggedChange change : changes.changes()) {
-                if (counts(view, node.getKey(), change.entry(), position)) {
+                if (isAuthoritative(view, node.getKey(), change.entry(), position)) {
                     present.put(change.entry(), change.kind() == LoggedChange.Kind.ADDED);
                     chars += change.entry().length();
                 }
@@ -222,7 +222,7 @@ public final class CatalogReader {
         return Optional.of(new Part(present, new Position(position.layout(), next), more));
     }
 
-    private static boolean counts(ClusterView view, String node, String entry, Position position) {
+    private static boolean isAuthoritative(ClusterView view, String node, String entry, Position position) {
         List<String> owners = view.owners(entry);
         for (String owner : owners) {
             if (position.nodes().containsKey(owner)) {

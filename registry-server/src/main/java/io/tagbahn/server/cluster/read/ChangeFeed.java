@@ -34,13 +34,13 @@ public final class ChangeFeed implements AutoCloseable {
         void missed();
     }
 
-    private static final Duration WANTED = Duration.ofSeconds(30);
+    private static final Duration ACTIVE_FOR = Duration.ofSeconds(30);
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Duration CHECK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int CHANGES_MAX = 10_000;
 
-    private final Ownership state;
+    private final Ownership ownership;
     private final Replicas peers;
     private final Duration peerTimeout;
     private final Scheduler timer;
@@ -50,7 +50,7 @@ public final class ChangeFeed implements AutoCloseable {
     private final Map<String, Follower> followers = new HashMap<>();
 
     private boolean running;
-    private long wantedUntilNanos;
+    private long activeUntilNanos;
     private long layout;
     private boolean closed;
 
@@ -61,7 +61,7 @@ public final class ChangeFeed implements AutoCloseable {
             Scheduler timer,
             LongSupplier ticker,
             Listener listener) {
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
         this.timer = timer;
@@ -70,8 +70,8 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     /** Starts the feed if needed, and keeps it running for 30 s from now. */
-    public synchronized void want() {
-        wantedUntilNanos = ticker.getAsLong() + WANTED.toNanos();
+    public synchronized void request() {
+        activeUntilNanos = ticker.getAsLong() + ACTIVE_FOR.toNanos();
         if (!running && !closed) {
             running = true;
             check();
@@ -82,7 +82,7 @@ public final class ChangeFeed implements AutoCloseable {
      * Returns true if the followed nodes cover the ring, so that every change is reported, at least through
      * {@link Listener#missed}.
      */
-    public synchronized boolean isWhole() {
+    public synchronized boolean isComplete() {
         return running
                 && followers.keySet().equals(cover())
                 && followers.values().stream().allMatch(follower -> follower.live);
@@ -94,18 +94,18 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     private Set<String> cover() {
-        return state.view().listed().get(0).cover(Set.of()).nodes();
+        return ownership.view().listableRings().get(0).cover(Set.of()).nodes();
     }
 
     /** Adjusts the followers to the current view. */
     private synchronized void check() {
-        if (closed || wantedUntilNanos - ticker.getAsLong() <= 0) {
+        if (closed || activeUntilNanos - ticker.getAsLong() <= 0) {
             running = false;
             followers.values().forEach(follower -> follower.dropped = true);
             followers.clear();
             return;
         }
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         Set<String> cover = cover();
         followers.values().removeIf(follower -> {
             follower.dropped |= !cover.contains(follower.node);
@@ -137,10 +137,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
 
         void read() {
-            Optional<Replica> replica = peers.get(node, state.view());
+            Optional<Replica> replica = peers.get(node, ownership.view());
             if (dropped || replica.isEmpty()) {
                 live = false;
-                again();
+                retry();
                 return;
             }
             long deadlineNanos = ticker.getAsLong() + WAIT.plus(peerTimeout).toNanos();
@@ -149,22 +149,22 @@ public final class ChangeFeed implements AutoCloseable {
                     .changes(ChangeLogs.Log.TOUCHES, since, CHANGES_MAX, WAIT, deadlineNanos)
                     .whenComplete((changes, error) -> {
                         if (error == null) {
-                            take(since.isEmpty(), changes);
+                            deliver(since.isEmpty(), changes);
                             timer.after(Duration.ZERO, this::read);
                         } else {
                             live = false;
-                            again();
+                            retry();
                         }
                     });
         }
 
-        private void again() {
+        private void retry() {
             if (!dropped) {
                 timer.after(RETRY, this::read);
             }
         }
 
-        private void take(boolean first, LoggedChanges changes) {
+        private void deliver(boolean first, LoggedChanges changes) {
             position = changes.next();
             live = true;
             if (dropped) {

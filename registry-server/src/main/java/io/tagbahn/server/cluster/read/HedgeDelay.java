@@ -8,19 +8,19 @@ import java.util.Arrays;
 /** Derives the hedging delay from the 95th percentile of recent lookup latencies, within fixed bounds. Thread-safe. */
 public final class HedgeDelay {
 
-    private static final int KEPT = 128;
-    private static final double SHARE = 0.95;
+    private static final int SAMPLES = 128;
+    private static final double PERCENTILE = 0.95;
 
-    private final long[] nanos = new long[KEPT];
+    private final long[] nanos = new long[SAMPLES];
     private int count;
     private volatile long hedgeNanos = ClusterConfig.HEDGE_MAX.toNanos();
 
     synchronized void add(long tookNanos) {
-        nanos[count++ % KEPT] = tookNanos;
-        if (count % (KEPT / 8) == 0) {
-            long[] sorted = Arrays.copyOf(nanos, Math.min(count, KEPT));
+        nanos[count++ % SAMPLES] = tookNanos;
+        if (count % (SAMPLES / 8) == 0) {
+            long[] sorted = Arrays.copyOf(nanos, Math.min(count, SAMPLES));
             Arrays.sort(sorted);
-            long p95 = sorted[(int) (SHARE * (sorted.length - 1))];
+            long p95 = sorted[(int) (PERCENTILE * (sorted.length - 1))];
             hedgeNanos = Math.min(ClusterConfig.HEDGE_MAX.toNanos(), Math.max(ClusterConfig.HEDGE_MIN.toNanos(), p95));
         }
     }

@@ -35,40 +35,41 @@ public final class HedgedLookup {
 
     private final List<String> entries;
     private final Set<String> preferred;
-    private final List<Asked> asked;
-    private final Map<String, Near> known = new HashMap<>();
+    private final List<EntryState> states;
+    private final Map<String, Candidate> known = new HashMap<>();
     private final ClusterView view;
     private final Replicas peers;
     private final Scheduler timer;
-    private final HedgeDelay times;
-    private final HotKeys hot;
+    private final HedgeDelay hedgeDelay;
+    private final HotKeys hotKeys;
     private final LongSupplier ticker;
     private final long deadlineNanos;
-    private final CompletableFuture<LookupResult> answer = new CompletableFuture<>();
+    private final CompletableFuture<LookupResult> result = new CompletableFuture<>();
     private final List<Scheduler.Scheduled> scheduled = new ArrayList<>();
     private int open;
-    private boolean holding;
+    private boolean selfPreserving;
 
     /** A candidate owner. Lower numbers are asked first. */
-    private record Near(Replica replica, int usability, int distance) {}
+    private record Candidate(Replica replica, int usability, int distance) {}
 
-    private static final Comparator<Near> NEAREST = Comparator.comparingInt(near -> near.usability() + near.distance());
+    private static final Comparator<Candidate> NEAREST =
+            Comparator.comparingInt(near -> near.usability() + near.distance());
 
     /**
      * The order for hot entries: this node first, since a remote call costs more than it saves; all others rank
      * equally.
      */
-    private static final Comparator<Near> ANY =
+    private static final Comparator<Candidate> ANY =
             Comparator.comparingInt(near -> near.usability() + Math.min(1, near.distance()));
 
     private static final int NOT_PREFERRED = 10;
     private static final int STALLED = 100;
 
     /** The progress of one entry. */
-    private static final class Asked {
+    private static final class EntryState {
         private final String entry;
         private final boolean ownedHere;
-        private @Nullable List<Near> owners;
+        private @Nullable List<Candidate> owners;
         private int next;
         private int pending;
         private @Nullable List<InstanceView> found;
@@ -76,7 +77,7 @@ public final class HedgedLookup {
         private @Nullable String by;
         private boolean done;
 
-        Asked(String entry, boolean ownedHere) {
+        EntryState(String entry, boolean ownedHere) {
             this.entry = entry;
             this.ownedHere = ownedHere;
         }
@@ -92,14 +93,14 @@ public final class HedgedLookup {
             HotKeys hot,
             LongSupplier ticker,
             long deadlineNanos) {
-        this.hot = hot;
+        this.hotKeys = hot;
         this.entries = entries;
-        this.asked = new ArrayList<>(entries.size());
+        this.states = new ArrayList<>(entries.size());
         this.preferred = preferred;
         this.view = view;
         this.peers = peers;
         this.timer = timer;
-        this.times = times;
+        this.hedgeDelay = times;
         this.ticker = ticker;
         this.deadlineNanos = deadlineNanos;
     }
@@ -122,12 +123,12 @@ public final class HedgedLookup {
         HedgedLookup lookup =
                 new HedgedLookup(entries, preferred, view, peers, timer, times, hot, ticker, deadlineNanos);
         lookup.start();
-        return lookup.answer;
+        return lookup.result;
     }
 
     private void start() {
         for (String entry : entries) {
-            asked.add(new Asked(entry, preferred.isEmpty() && view.isOwnedHere(entry)));
+            states.add(new EntryState(entry, preferred.isEmpty() && view.isOwnedHere(entry)));
         }
         List<Integer> all = new ArrayList<>(entries.size());
         synchronized (this) {
@@ -138,7 +139,7 @@ public final class HedgedLookup {
         }
         ask(all);
         synchronized (this) {
-            if (!answer.isDone()) {
+            if (!result.isDone()) {
                 scheduled.add(
                         timer.after(Duration.ofNanos(Math.max(0, deadlineNanos - ticker.getAsLong())), this::conclude));
             }
@@ -147,12 +148,12 @@ public final class HedgedLookup {
     }
 
     /** Returns the next owner to ask, or null if all have been asked. */
-    private @Nullable Replica next(Asked of) {
+    private @Nullable Replica next(EntryState of) {
         if (of.ownedHere && of.next == 0) {
             of.next++;
             return peers.self();
         }
-        List<Near> owners = of.owners;
+        List<Candidate> owners = of.owners;
         if (owners == null) {
             owners = owners(of.entry);
             of.owners = owners;
@@ -161,22 +162,22 @@ public final class HedgedLookup {
     }
 
     /** Returns an entry's owners in the order to ask them. This node is first unless others are preferred. */
-    private List<Near> owners(String entry) {
-        List<Near> owners = new ArrayList<>();
+    private List<Candidate> owners(String entry) {
+        List<Candidate> owners = new ArrayList<>();
         for (String owner : view.owners(entry)) {
-            Near near = known.get(owner);
+            Candidate near = known.get(owner);
             if (near == null) {
                 Optional<Replica> replica = peers.get(owner, view);
                 if (replica.isEmpty()) {
                     continue;
                 }
-                near = new Near(replica.get(), usability(replica.get()), view.distance(owner));
+                near = new Candidate(replica.get(), usability(replica.get()), view.distance(owner));
                 known.put(owner, near);
             }
             owners.add(near);
         }
-        if (owners.size() > 1 && hot.isHot(entry, ticker.getAsLong())) {
-            Collections.rotate(owners, hot.turn() % owners.size());
+        if (owners.size() > 1 && hotKeys.isHot(entry, ticker.getAsLong())) {
+            Collections.rotate(owners, hotKeys.turn() % owners.size());
             owners.sort(ANY);
         } else {
             owners.sort(NEAREST);
@@ -194,7 +195,7 @@ public final class HedgedLookup {
         Map<Replica, List<Integer>> byNode = new LinkedHashMap<>();
         synchronized (this) {
             for (int place : places) {
-                Asked of = asked.get(place);
+                EntryState of = states.get(place);
                 if (of.done) {
                     continue;
                 }
@@ -218,7 +219,7 @@ public final class HedgedLookup {
         CompletionStage<LookupResponse<InstanceView>> call = node.lookup(question, deadlineNanos);
         Optional<Scheduler.Scheduled> hedge = Optional.empty();
         if (view.replicas() > 1 && !call.toCompletableFuture().isDone()) {
-            hedge = Optional.of(timer.after(times.hedge(), () -> ask(places)));
+            hedge = Optional.of(timer.after(hedgeDelay.hedge(), () -> ask(places)));
             synchronized (this) {
                 scheduled.add(hedge.get());
             }
@@ -228,28 +229,28 @@ public final class HedgedLookup {
             waiting.ifPresent(Scheduler.Scheduled::cancel);
             if (error == null) {
                 if (!node.id().equals(view.self())) {
-                    times.add(ticker.getAsLong() - begunNanos);
+                    hedgeDelay.add(ticker.getAsLong() - begunNanos);
                 }
-                take(node.id(), places, looked);
+                onResponse(node.id(), places, looked);
             } else {
-                fail(places);
+                onFailure(places);
             }
             concludeIfDone();
         });
     }
 
-    private void take(String node, List<Integer> places, LookupResponse<InstanceView> looked) {
+    private void onResponse(String node, List<Integer> places, LookupResponse<InstanceView> looked) {
         List<Integer> again = new ArrayList<>();
         synchronized (this) {
-            holding |= looked.node().holding();
+            selfPreserving |= looked.node().selfPreserving();
             for (int i = 0; i < places.size(); i++) {
-                Asked of = asked.get(places.get(i));
+                EntryState of = states.get(places.get(i));
                 of.pending--;
                 if (of.done || i >= looked.found().size()) {
                     continue;
                 }
                 LookupResponse.Found<InstanceView> found = looked.found().get(i);
-                if (found.whole()) {
+                if (found.complete()) {
                     of.found = found.peers();
                     of.by = node;
                     done(of);
@@ -278,14 +279,14 @@ public final class HedgedLookup {
         return united;
     }
 
-    private void fail(List<Integer> places) {
+    private void onFailure(List<Integer> places) {
         synchronized (this) {
-            places.forEach(place -> asked.get(place).pending--);
+            places.forEach(place -> states.get(place).pending--);
         }
         ask(places);
     }
 
-    private void done(Asked of) {
+    private void done(EntryState of) {
         of.done = true;
         open--;
     }
@@ -305,11 +306,11 @@ public final class HedgedLookup {
         synchronized (this) {
             scheduled.forEach(Scheduler.Scheduled::cancel);
             scheduled.clear();
-            List<List<InstanceView>> all = new ArrayList<>(asked.size());
+            List<List<InstanceView>> all = new ArrayList<>(states.size());
             Set<String> by = new HashSet<>();
-            boolean degraded = holding;
-            boolean answered = asked.isEmpty();
-            for (Asked of : asked) {
+            boolean degraded = selfPreserving;
+            boolean answered = states.isEmpty();
+            for (EntryState of : states) {
                 List<InstanceView> whole = of.found;
                 List<InstanceView> part = of.partial;
                 degraded |= whole == null;
@@ -321,6 +322,6 @@ public final class HedgedLookup {
             }
             found = new LookupResult(all, degraded, answered, Set.copyOf(by));
         }
-        answer.complete(found);
+        result.complete(found);
     }
 }

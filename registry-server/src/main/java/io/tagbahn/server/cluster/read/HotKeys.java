@@ -23,7 +23,7 @@ public final class HotKeys {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int hotPerSecond;
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger lookups = new AtomicInteger();
     private final AtomicInteger turn = new AtomicInteger();
     private final Map<String, int[]> counts = new HashMap<>();
     private long windowNanos;
@@ -40,7 +40,7 @@ public final class HotKeys {
         if (hotPerSecond == 0) {
             return false;
         }
-        if (asked.incrementAndGet() % SAMPLED == 0) {
+        if (lookups.incrementAndGet() % SAMPLED == 0) {
             count(entry, nowNanos);
         }
         Set<String> now = hot;

@@ -29,7 +29,7 @@ public final class RecordPage {
     /** Maximum records per page, whatever the request's limit. */
     static final int RECORDS_MAX = 1_000;
     /** Maximum instances scanned for one page, included or not. */
-    private static final int LOOKS_MAX = 5_000;
+    private static final int SCANNED_MAX = 5_000;
 
     private final String self;
     private final ClusterView view;
@@ -39,7 +39,7 @@ public final class RecordPage {
     private final List<Change> records = new ArrayList<>();
     private Optional<InstanceId> last = Optional.empty();
     private long bytes;
-    private int looks;
+    private int scanned;
     private boolean full;
 
     /**
@@ -62,14 +62,14 @@ public final class RecordPage {
                 return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
             }
             last = Optional.empty();
-            looks++;
+            scanned++;
         }
         return new CopyPage(node, records, Optional.empty());
     }
 
     private boolean take(InstanceSnapshot held) {
-        full = records.size() >= limit || looks >= LOOKS_MAX;
-        if (!full && held.home() && answersFor(held.id())) {
+        full = records.size() >= limit || scanned >= SCANNED_MAX;
+        if (!full && held.home() && isResponsibleFor(held.id())) {
             Change.RecordCopy record = ExpectedCopies.record(held);
             long more = BatchLimits.bytesOf(record);
             full = !records.isEmpty() && bytes + more > bytesMax;
@@ -79,13 +79,13 @@ public final class RecordPage {
             }
         }
         if (!full) {
-            looks++;
+            scanned++;
             last = Optional.of(held.id());
         }
         return !full;
     }
 
-    private boolean answersFor(InstanceId id) {
+    private boolean isResponsibleFor(InstanceId id) {
         for (String home : view.homes(id)) {
             if (among.contains(home)) {
                 return home.equals(self);

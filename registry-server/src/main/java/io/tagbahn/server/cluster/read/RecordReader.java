@@ -33,11 +33,11 @@ public final class RecordReader {
                     (Change.RecordCopy record) -> Buckets.of(record.id()))
             .thenComparing(Change::id);
 
-    private final Ownership state;
+    private final Ownership ownership;
     private final Replicas peers;
 
     public RecordReader(Ownership state, Replicas peers) {
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
     }
 
@@ -47,7 +47,7 @@ public final class RecordReader {
     }
 
     private CompletionStage<RecordList> page(ScanCursor from, int limit, Set<String> failed, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         Set<String> among = new LinkedHashSet<>(view.reachable().keySet());
         among.removeIf(node -> view.isJoining(node) && !node.equals(view.self()));
         among.removeAll(failed);
@@ -88,9 +88,9 @@ public final class RecordReader {
         boolean degraded = failed >= view.homesWanted();
         Optional<ScanCursor> end = Optional.empty();
         for (CopyPage copies : answers.values()) {
-            degraded |= copies.node().holding()
+            degraded |= copies.node().selfPreserving()
                     || copies.node().ring() != view.hash()
-                    || !copies.node().filled();
+                    || !copies.node().bootstrapped();
             if (copies.next().isPresent()
                     && (end.isEmpty() || isBefore(copies.next().get(), end.get()))) {
                 end = copies.next(); // beyond it, this node may have unread records that sort before those of others
@@ -144,7 +144,7 @@ public final class RecordReader {
      * @return fails with {@link NotReady} if no home is reachable
      */
     public CompletionStage<Optional<Change.RecordCopy>> of(InstanceId id, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         List<CompletionStage<CopyPage>> asked = new ArrayList<>();
         for (String home : view.homes(id)) {
             peers.get(home, view).ifPresent(replica -> asked.add(replica.copiesOf(home, List.of(id), deadlineNanos)));

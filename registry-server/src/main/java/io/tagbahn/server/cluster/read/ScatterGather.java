@@ -33,19 +33,19 @@ public final class ScatterGather<P, A> {
 
     private final ClusterView view;
     private final PeerLookup<P> peers;
-    private final Function<P, CompletionStage<A>> question;
-    private final Function<A, ReplicaStatus> nodeOf;
+    private final Function<P, CompletionStage<A>> request;
+    private final Function<A, ReplicaStatus> statusOf;
     private final Predicate<Throwable> isFinal;
-    private final Map<String, A> answers = new LinkedHashMap<>();
+    private final Map<String, A> responses = new LinkedHashMap<>();
     private final Set<String> failed = new LinkedHashSet<>();
-    private @Nullable RegistryException refusal;
+    private @Nullable RegistryException finalError;
 
     /**
      * The collected responses.
      *
-     * @param whole the nodes whose responses together are complete; empty if there is no such set
+     * @param complete the nodes whose responses together are complete; empty if there is no such set
      */
-    public record Answers<A>(Map<String, A> byNode, Set<String> whole, boolean degraded) {}
+    public record Responses<A>(Map<String, A> byNode, Set<String> complete, boolean degraded) {}
 
     /** @param isFinal true for an error that ends the request, because asking another node would not help */
     public ScatterGather(
@@ -56,27 +56,28 @@ public final class ScatterGather<P, A> {
             Predicate<Throwable> isFinal) {
         this.view = view;
         this.peers = peers;
-        this.question = question;
-        this.nodeOf = nodeOf;
+        this.request = question;
+        this.statusOf = nodeOf;
         this.isFinal = isFinal;
     }
 
-    public CompletionStage<Answers<A>> ask() {
+    public CompletionStage<Responses<A>> ask() {
         Optional<Set<String>> whole;
         Set<String> needed;
         synchronized (this) {
-            if (refusal != null) {
-                return CompletableFuture.failedFuture(refusal);
+            if (finalError != null) {
+                return CompletableFuture.failedFuture(finalError);
             }
-            whole = whole();
+            whole = completeCover();
             needed = whole.orElseGet(
-                    () -> view.listed().get(0).cover(Set.copyOf(failed)).nodes());
+                    () -> view.listableRings().get(0).cover(Set.copyOf(failed)).nodes());
         }
         List<CompletionStage<?>> asked = new ArrayList<>();
         for (String node : needed) {
             Optional<P> replica = peers.get(node, view);
-            if (replica.isPresent() && !isAnswered(node)) {
-                asked.add(question.apply(replica.get()).whenComplete((answer, error) -> take(node, answer, error)));
+            if (replica.isPresent() && !hasResponded(node)) {
+                asked.add(
+                        request.apply(replica.get()).whenComplete((answer, error) -> onResponse(node, answer, error)));
             }
         }
         return asked.isEmpty() ? conclude(whole) : Futures.all(asked).thenCompose(done -> ask());
@@ -86,46 +87,46 @@ public final class ScatterGather<P, A> {
      * Returns a set of nodes that, as far as is known, covers a ring completely. It tries the current ring first, then
      * previous ones, which stay complete during the state transfer after a crash.
      */
-    private Optional<Set<String>> whole() {
-        for (ClusterView.Listed ring : view.listed()) {
+    private Optional<Set<String>> completeCover() {
+        for (ClusterView.ListableRing ring : view.listableRings()) {
             Set<String> useless = new LinkedHashSet<>(failed);
-            answers.forEach((node, answer) -> {
-                if (!nodeOf.apply(answer).whole().contains(ring.hash())) {
+            responses.forEach((node, answer) -> {
+                if (!statusOf.apply(answer).completeRings().contains(ring.hash())) {
                     useless.add(node);
                 }
             });
             ClusterView.Cover cover = ring.cover(useless);
-            if (cover.whole()) {
+            if (cover.complete()) {
                 return Optional.of(cover.nodes());
             }
         }
         return Optional.empty();
     }
 
-    private synchronized boolean isAnswered(String node) {
-        return answers.containsKey(node);
+    private synchronized boolean hasResponded(String node) {
+        return responses.containsKey(node);
     }
 
-    private synchronized void take(String node, @Nullable A answer, @Nullable Throwable error) {
+    private synchronized void onResponse(String node, @Nullable A answer, @Nullable Throwable error) {
         if (error == null && answer != null) {
-            answers.put(node, answer);
+            responses.put(node, answer);
             return;
         }
         failed.add(node);
         if (error != null && Futures.cause(error) instanceof RegistryException known && isFinal.test(known)) {
-            refusal = known;
+            finalError = known;
         }
     }
 
-    private synchronized CompletionStage<Answers<A>> conclude(Optional<Set<String>> whole) {
-        if (answers.isEmpty()) {
+    private synchronized CompletionStage<Responses<A>> conclude(Optional<Set<String>> whole) {
+        if (responses.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new NotReady("no other node could be reached", Optional.of(Duration.ofSeconds(1))));
         }
         boolean degraded = whole.isEmpty()
-                || answers.values().stream()
-                        .anyMatch(answer -> nodeOf.apply(answer).holding());
+                || responses.values().stream()
+                        .anyMatch(answer -> statusOf.apply(answer).selfPreserving());
         return CompletableFuture.completedFuture(
-                new Answers<>(new LinkedHashMap<>(answers), whole.orElse(Set.of()), degraded));
+                new Responses<>(new LinkedHashMap<>(responses), whole.orElse(Set.of()), degraded));
     }
 }

@@ -57,18 +57,18 @@ public final class AntiEntropy {
 
     private static final Logger log = LoggerFactory.getLogger(AntiEntropy.class);
 
-    private final Ownership state;
-    private final LocalStore replica;
+    private final Ownership ownership;
+    private final LocalStore local;
     private final Replicas peers;
-    private final CopyTransfer copying;
+    private final CopyTransfer transfer;
     private final LongSupplier ticker;
     private final AtomicInteger rounds = new AtomicInteger();
 
     public AntiEntropy(Ownership state, LocalStore replica, Replicas peers, CopyTransfer copying, LongSupplier ticker) {
-        this.state = state;
-        this.replica = replica;
+        this.ownership = state;
+        this.local = replica;
         this.peers = peers;
-        this.copying = copying;
+        this.transfer = copying;
         this.ticker = ticker;
     }
 
@@ -84,7 +84,7 @@ public final class AntiEntropy {
         }
 
         /** Instances with postings but no record here, although this node is their home. */
-        private final List<InstanceDigest> doubted = new ArrayList<>();
+        private final List<InstanceDigest> orphans = new ArrayList<>();
     }
 
     /**
@@ -99,16 +99,16 @@ public final class AntiEntropy {
     }
 
     private CompletionStage<Integer> round(int rank) {
-        ClusterView view = state.view();
-        if (view.isAlone() || !state.isFilled() || !view.isStable()) {
+        ClusterView view = ownership.view();
+        if (view.isAlone() || !ownership.isBootstrapped() || !view.isStable()) {
             return CompletableFuture.completedFuture(0);
         }
         long deadlineNanos = ticker.getAsLong() + ROUND_DEADLINE.toNanos();
-        ExpectedCopies shares = view.shares();
+        ExpectedCopies shares = view.expectedCopies();
         Digests digests = view.digests();
         Survey survey = new Survey();
         String self = view.self();
-        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+        return local.walk(deadlineNanos, (store, bucket, now) -> {
                     digests.refresh(store, bucket, now);
                     for (String node : view.reachable().keySet()) {
                         survey.digest(node)[bucket] = digests.expected(node, rank, bucket);
@@ -134,9 +134,9 @@ public final class AntiEntropy {
                             repairs.add(compare(view, shares, rank, peer.get(), digest, deadlineNanos));
                         }
                     }
-                    repairs.add(resolve(view, self, survey.doubted, deadlineNanos));
+                    repairs.add(resolve(view, self, survey.orphans, deadlineNanos));
                     repairs.add(moveHome(view, survey.misplaced, deadlineNanos));
-                    repairs.add(replica.write(deadlineNanos, (store, now) -> {
+                    repairs.add(local.write(deadlineNanos, (store, now) -> {
                         survey.strays.forEach(id -> store.releasePosted(id, now));
                         return survey.strays.size();
                     }));
@@ -148,12 +148,12 @@ public final class AntiEntropy {
         if (rank == 0 && !held.posted().stream().allMatch(view::ownsForWrites)) {
             survey.strays.add(held.id());
         }
-        boolean first = view.shares().isHome(view.self(), rank, held.id());
-        if (first && !held.home() && survey.doubted.size() < PER_NODE_MAX) {
-            survey.doubted.add(new InstanceDigest(held.id(), held.generation(), InstanceDigest.Kind.POSTINGS, 0));
+        boolean first = view.expectedCopies().isHome(view.self(), rank, held.id());
+        if (first && !held.home() && survey.orphans.size() < PER_NODE_MAX) {
+            survey.orphans.add(new InstanceDigest(held.id(), held.generation(), InstanceDigest.Kind.POSTINGS, 0));
         } else if (rank == 0
                 && held.home()
-                && !view.futureHomes(held.id()).contains(view.self())
+                && !view.pendingHomes(held.id()).contains(view.self())
                 && survey.misplaced.size() < PER_NODE_MAX) {
             survey.misplaced.add(held);
         }
@@ -195,7 +195,7 @@ public final class AntiEntropy {
                 return CompletableFuture.completedFuture(0);
             }
             return plan(view.digests(), rank, peer, compared, deadlineNanos)
-                    .thenCompose(repair -> carryOut(view, shares, peer, repair, deadlineNanos));
+                    .thenCompose(repair -> execute(view, shares, peer, repair, deadlineNanos));
         });
     }
 
@@ -204,22 +204,22 @@ public final class AntiEntropy {
         ExpectedCopies shares = digests.copies();
         List<InstanceDigest> expected = new ArrayList<>();
         Set<Integer> different = Set.copyOf(compared.buckets());
-        return replica.walk(deadlineNanos, (store, bucket, now) -> {
+        return local.walk(deadlineNanos, (store, bucket, now) -> {
                     if (different.contains(bucket)) {
                         digests.refresh(store, bucket, now);
                         expected.addAll(digests.expectedInstances(peer.id(), rank, bucket));
                         for (Tombstone gone :
-                                tombstones(store, shares, state.view().self(), rank, bucket, now)) {
+                                tombstones(store, shares, ownership.view().self(), rank, bucket, now)) {
                             if (shares.isHome(peer.id(), gone.id())) {
                                 expected.add(ExpectedCopies.digest(gone));
                             }
                         }
                     }
                 })
-                .thenApply(done -> RepairPlan.of(expected, compared.holdings(), PER_NODE_MAX));
+                .thenApply(done -> RepairPlan.of(expected, compared.digests(), PER_NODE_MAX));
     }
 
-    private CompletionStage<Integer> carryOut(
+    private CompletionStage<Integer> execute(
             ClusterView view, ExpectedCopies shares, Replica peer, RepairPlan repair, long deadlineNanos) {
         return fetch(view, peer, repair.fetch(), deadlineNanos)
                 .thenCompose(fetched -> sendRecords(shares, peer, repair.send(), deadlineNanos))
@@ -228,11 +228,11 @@ public final class AntiEntropy {
 
     /** Fetches a node's copies of instances and merges them into the local store. */
     private CompletionStage<Void> fetch(ClusterView view, Replica peer, List<InstanceId> ids, long deadlineNanos) {
-        return copying.fetch(peer, view.self(), ids, deadlineNanos, copies -> takeOver(copies, deadlineNanos));
+        return transfer.fetch(peer, view.self(), ids, deadlineNanos, copies -> merge(copies, deadlineNanos));
     }
 
-    private CompletionStage<Void> takeOver(CopyPage copies, long deadlineNanos) {
-        return replica.take(copies.changes(), deadlineNanos).thenAccept(taken -> {});
+    private CompletionStage<Void> merge(CopyPage copies, long deadlineNanos) {
+        return local.merge(copies.changes(), deadlineNanos).thenAccept(taken -> {});
     }
 
     /** Sends a node its share of instances. Each batch is read from the store just before it is sent. */
@@ -241,7 +241,7 @@ public final class AntiEntropy {
         if (ids.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
-        return replica.write(deadlineNanos, (store, now) -> batch(shares, peer.id(), ids, store, now))
+        return local.write(deadlineNanos, (store, now) -> batch(shares, peer.id(), ids, store, now))
                 .thenCompose(batch -> send(peer, batch.changes(), deadlineNanos)
                         .thenCompose(
                                 count -> sendRecords(shares, peer, ids.subList(batch.of(), ids.size()), deadlineNanos)
@@ -259,7 +259,7 @@ public final class AntiEntropy {
         List<Change> changes = new ArrayList<>();
         long bytes = 0;
         int of = 0;
-        while (of < ids.size() && changes.size() < CopyTransfer.CHANGES_MAX && bytes < copying.bytesMax()) {
+        while (of < ids.size() && changes.size() < CopyTransfer.CHANGES_MAX && bytes < transfer.bytesMax()) {
             InstanceId id = ids.get(of++);
             Optional<Change> change = store.snapshot(id, now)
                     .filter(InstanceSnapshot::home)
@@ -272,11 +272,12 @@ public final class AntiEntropy {
     }
 
     private CompletionStage<Integer> send(Replica peer, List<Change> changes, long deadlineNanos) {
-        return copying.send(peer, changes, deadlineNanos, (sent, applied) -> heed(sent, applied, deadlineNanos));
+        return transfer.send(
+                peer, changes, deadlineNanos, (sent, applied) -> applyTombstones(sent, applied, deadlineNanos));
     }
 
     /** Applies locally the deregistrations that the receiver reported. */
-    private CompletionStage<Void> heed(List<Change> sent, ApplyResponse applied, long deadlineNanos) {
+    private CompletionStage<Void> applyTombstones(List<Change> sent, ApplyResponse applied, long deadlineNanos) {
         List<Change> gone = new ArrayList<>();
         for (int i = 0; i < Math.min(sent.size(), applied.outcomes().size()); i++) {
             ApplyOutcome outcome = applied.outcomes().get(i);
@@ -287,7 +288,7 @@ public final class AntiEntropy {
         if (gone.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return replica.write(deadlineNanos, (store, now) -> {
+        return local.write(deadlineNanos, (store, now) -> {
             gone.forEach(removal -> store.apply(removal, now));
             return null;
         });
@@ -303,7 +304,7 @@ public final class AntiEntropy {
         }
         Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
         for (InstanceDigest holding : doubted) {
-            Set<String> homes = new LinkedHashSet<>(view.futureHomes(holding.id()));
+            Set<String> homes = new LinkedHashSet<>(view.pendingHomes(holding.id()));
             homes.add(holder);
             homes.remove(view.self());
             homes.forEach(home ->
@@ -335,8 +336,8 @@ public final class AntiEntropy {
 
     private CompletionStage<Integer> drop(
             ClusterView view, String holder, List<InstanceDigest> doubted, Set<String> silent, long deadlineNanos) {
-        ExpectedCopies shares = state.view().shares();
-        return replica.write(deadlineNanos, (store, now) -> {
+        ExpectedCopies shares = ownership.view().expectedCopies();
+        return local.write(deadlineNanos, (store, now) -> {
                     List<Change> removals = new ArrayList<>();
                     for (InstanceDigest holding : doubted) {
                         Optional<Tombstone> deregistered = store.deregistered(holding.id(), now);
@@ -349,7 +350,7 @@ public final class AntiEntropy {
                         if (record.isPresent()) {
                             // A record has turned up. Send the holder its share, which may be nothing.
                             removals.add(shares.shareOf(holder, record.get()));
-                        } else if (isDenied(view.futureHomes(holding.id()), silent)) {
+                        } else if (hasQuorum(view.pendingHomes(holding.id()), silent)) {
                             removals.add(new Change.Removal(holding.id(), holding.generation(), true));
                         }
                     }
@@ -361,7 +362,7 @@ public final class AntiEntropy {
     }
 
     /** Returns true if a quorum of the homes has responded, counting this node. */
-    private static boolean isDenied(Collection<String> homes, Set<String> silent) {
+    private static boolean hasQuorum(Collection<String> homes, Set<String> silent) {
         long answered = homes.stream().filter(home -> !silent.contains(home)).count();
         return answered > homes.size() / 2;
     }
@@ -381,24 +382,24 @@ public final class AntiEntropy {
     private CompletionStage<Integer> moveHome(ClusterView view, List<InstanceSnapshot> misplaced, long deadlineNanos) {
         Map<String, List<Change>> byHome = new LinkedHashMap<>();
         for (InstanceSnapshot held : misplaced) {
-            for (String home : view.futureHomes(held.id())) {
+            for (String home : view.pendingHomes(held.id())) {
                 byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(ExpectedCopies.record(held));
             }
         }
         Map<InstanceId, Integer> taken = new HashMap<>();
         List<CompletionStage<?>> sent = new ArrayList<>();
         byHome.forEach((home, changes) -> peers.get(home, view)
-                .ifPresent(peer -> sent.add(copying.send(peer, changes, deadlineNanos, (told, applied) -> {
+                .ifPresent(peer -> sent.add(transfer.send(peer, changes, deadlineNanos, (told, applied) -> {
                     count(told, applied, taken);
                     return CompletableFuture.completedFuture(null);
                 }))));
         return Futures.all(sent)
-                .thenCompose(done -> replica.write(deadlineNanos, (store, now) -> {
+                .thenCompose(done -> local.write(deadlineNanos, (store, now) -> {
                     int moved = 0;
                     synchronized (taken) {
                         for (InstanceSnapshot held : misplaced) {
                             if (taken.getOrDefault(held.id(), 0)
-                                    > view.futureHomes(held.id()).size() / 2) {
+                                    > view.pendingHomes(held.id()).size() / 2) {
                                 store.releaseHome(new LeaseRef(held.id(), held.generation()), now);
                                 moved++;
                             }

@@ -20,13 +20,13 @@ public final class AntiEntropySchedule {
      * Rounds after a partition heals. Every home rank compares, and what one round brings to a home, the next sends on
      * to the owners.
      */
-    private static final int AFTER_REUNION = 2 * (ClusterView.HOMES - 1);
+    private static final int ROUNDS_AFTER_HEAL = 2 * (ClusterView.HOMES - 1);
 
     private static final Duration SOON = Duration.ofMillis(300);
 
     private static final Logger log = LoggerFactory.getLogger(AntiEntropySchedule.class);
 
-    private final AntiEntropy repairer;
+    private final AntiEntropy antiEntropy;
     private final Duration interval;
     private final Scheduler timer;
     private final RandomGenerator random;
@@ -34,8 +34,8 @@ public final class AntiEntropySchedule {
     private final LongAdder failed = new LongAdder();
     private final LongAdder copies = new LongAdder();
     private Scheduler.Scheduled next = () -> {};
-    private boolean isUnderWay;
-    private int hurried;
+    private boolean running;
+    private int quickRoundsLeft;
     private boolean closed;
 
     /**
@@ -43,7 +43,7 @@ public final class AntiEntropySchedule {
      *     together
      */
     public AntiEntropySchedule(AntiEntropy repairer, Duration interval, Scheduler timer, RandomGenerator random) {
-        this.repairer = repairer;
+        this.antiEntropy = repairer;
         this.interval = interval;
         this.timer = timer;
         this.random = random;
@@ -57,16 +57,16 @@ public final class AntiEntropySchedule {
      * Starts the quick rounds. Call only once the ring has settled; earlier, copies for the old rings would look like
      * surplus.
      */
-    public synchronized void reunited() {
-        hurried = AFTER_REUNION;
-        if (!isUnderWay && !closed) {
+    public synchronized void partitionHealed() {
+        quickRoundsLeft = ROUNDS_AFTER_HEAL;
+        if (!running && !closed) {
             next.cancel();
             next = timer.after(untilNext(), this::round);
         }
     }
 
     private Duration untilNext() {
-        long nanos = hurried > 0 ? SOON.toNanos() : interval.toNanos();
+        long nanos = quickRoundsLeft > 0 ? SOON.toNanos() : interval.toNanos();
         return Duration.ofNanos(nanos / 2 + random.nextLong(nanos));
     }
 
@@ -75,10 +75,10 @@ public final class AntiEntropySchedule {
             if (closed) {
                 return;
             }
-            isUnderWay = true;
-            hurried = Math.max(0, hurried - 1);
+            running = true;
+            quickRoundsLeft = Math.max(0, quickRoundsLeft - 1);
         }
-        repairer.round().whenComplete((count, error) -> {
+        antiEntropy.round().whenComplete((count, error) -> {
             if (error == null) {
                 done.increment();
                 copies.add(count);
@@ -89,7 +89,7 @@ public final class AntiEntropySchedule {
                 failed.increment();
             }
             synchronized (this) {
-                isUnderWay = false;
+                running = false;
                 if (closed) {
                     return;
                 }

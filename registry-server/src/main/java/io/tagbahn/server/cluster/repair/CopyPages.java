@@ -28,46 +28,46 @@ public final class CopyPages {
 
     private static final int COPIES_MAX = 1_000;
     /** Maximum entries scanned for one page, included or not. Each costs a ring lookup. */
-    private static final int LOOKS_MAX = 10_000;
+    private static final int SCANNED_MAX = 10_000;
 
-    private final Asked asked;
+    private final Request request;
     private final RegistrationStore store;
     private final Now now;
     private final List<Change> changes = new ArrayList<>();
     private long bytes;
-    private int looks;
+    private int scanned;
 
     /**
      * A request for copies.
      *
      * @param self the responding node
-     * @param asker the node that should have the data
+     * @param requester the node that should have the data
      * @param bytesMax bytes of copies in one message
      */
-    public record Asked(
-            String self, String asker, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
+    public record Request(
+            String self, String requester, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
 
         private Optional<Change> copy(InstanceSnapshot held) {
             boolean home = held.home() && view.homes(held.id()).contains(self);
-            return shares.copyFor(asker, held, home, view::ownsForWrites);
+            return shares.copyFor(requester, held, home, view::ownsForWrites);
         }
     }
 
-    private CopyPages(Asked asked, RegistrationStore store, Now now) {
-        this.asked = asked;
+    private CopyPages(Request asked, RegistrationStore store, Now now) {
+        this.request = asked;
         this.store = store;
         this.now = now;
     }
 
     /** Returns a page of everything the requester should have, from a cursor. */
-    public static CopyPage page(Asked asked, ScanCursor from, RegistrationStore store, Now now) {
+    public static CopyPage page(Request asked, ScanCursor from, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).from(from);
     }
 
     /**
      * Returns the requester's share of these instances. If the page ends early, its cursor names the last one covered.
      */
-    public static CopyPage of(Asked asked, List<InstanceId> ids, RegistrationStore store, Now now) {
+    public static CopyPage of(Request asked, List<InstanceId> ids, RegistrationStore store, Now now) {
         return new CopyPages(asked, store, now).of(ids);
     }
 
@@ -75,24 +75,24 @@ public final class CopyPages {
         Optional<InstanceId> after = place.after();
         for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
             if (isFull()) {
-                return answer(Optional.of(new ScanCursor(bucket, after)));
+                return toPage(Optional.of(new ScanCursor(bucket, after)));
             }
             Optional<ScanCursor> stop = bucket(bucket, after);
             if (stop.isPresent()) {
-                return answer(stop);
+                return toPage(stop);
             }
             after = Optional.empty();
         }
-        return answer(Optional.empty());
+        return toPage(Optional.empty());
     }
 
     /** Adds a bucket's copies. Returns the cursor at which the page became full, if it did. */
     private Optional<ScanCursor> bucket(int bucket, Optional<InstanceId> after) {
         int before = changes.size();
-        looks++;
+        scanned++;
         if (after.isEmpty()) {
             for (Tombstone gone : store.tombstones(bucket, now)) {
-                if (!gone.ended() && asked.shares().isHome(asked.self(), gone.id())) {
+                if (!gone.ended() && request.shares().isHome(request.self(), gone.id())) {
                     add(gone.removal());
                 }
             }
@@ -101,10 +101,10 @@ public final class CopyPages {
         boolean[] stopped = new boolean[1];
         store.visitSnapshots(bucket, after, now, held -> {
             boolean first = before == 0 && taken.isEmpty();
-            stopped[0] = !(first || !isFull()) || !take(asked.copy(held), first);
+            stopped[0] = !(first || !isFull()) || !take(request.copy(held), first);
             if (!stopped[0]) {
                 taken.add(held.id());
-                looks += 1 + Math.max(held.entries().size(), held.posted().size());
+                scanned += 1 + Math.max(held.entries().size(), held.posted().size());
             }
             return !stopped[0];
         });
@@ -123,25 +123,25 @@ public final class CopyPages {
         for (InstanceId id : ids) {
             Optional<InstanceSnapshot> held = store.snapshot(id, now);
             Optional<Change> copy = held.isPresent()
-                    ? asked.copy(held.get())
+                    ? request.copy(held.get())
                     : store.deregistered(id, now).map(Tombstone::removal);
             if (last.isPresent() && (isFull() || !take(copy, changes.isEmpty()))) {
-                return answer(last.map(behind -> new ScanCursor(Buckets.of(behind), Optional.of(behind))));
+                return toPage(last.map(behind -> new ScanCursor(Buckets.of(behind), Optional.of(behind))));
             }
             if (last.isEmpty()) {
                 take(copy, true);
             }
-            looks += 1
+            scanned += 1
                     + held.map(here -> Math.max(
                                     here.entries().size(), here.posted().size()))
                             .orElse(0);
             last = Optional.of(id);
         }
-        return answer(Optional.empty());
+        return toPage(Optional.empty());
     }
 
     private boolean isFull() {
-        return changes.size() >= COPIES_MAX || looks >= LOOKS_MAX || bytes >= asked.bytesMax();
+        return changes.size() >= COPIES_MAX || scanned >= SCANNED_MAX || bytes >= request.bytesMax();
     }
 
     /** Adds the copy, if any. Returns false if it does not fit. */
@@ -149,7 +149,7 @@ public final class CopyPages {
         if (copy.isEmpty()) {
             return true;
         }
-        boolean fits = whateverItTakes || bytes + BatchLimits.bytesOf(copy.get()) <= asked.bytesMax();
+        boolean fits = whateverItTakes || bytes + BatchLimits.bytesOf(copy.get()) <= request.bytesMax();
         if (fits) {
             add(copy.get());
         }
@@ -161,7 +161,7 @@ public final class CopyPages {
         bytes += BatchLimits.bytesOf(change);
     }
 
-    private CopyPage answer(Optional<ScanCursor> next) {
-        return new CopyPage(asked.node(), changes, next);
+    private CopyPage toPage(Optional<ScanCursor> next) {
+        return new CopyPage(request.node(), changes, next);
     }
 }

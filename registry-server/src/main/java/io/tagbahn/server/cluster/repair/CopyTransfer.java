@@ -50,14 +50,14 @@ public final class CopyTransfer {
         }
         List<InstanceId> batch = BatchLimits.first(ids, IDS_MAX, bytesMax, BatchLimits::bytesOf);
         return from.copiesOf(node, batch, deadlineNanos).thenCompose(copies -> {
-            int answered = answered(from, batch, copies);
+            int answered = covered(from, batch, copies);
             return taking.apply(copies)
                     .thenCompose(taken -> fetch(from, node, ids.subList(answered, ids.size()), deadlineNanos, taking));
         });
     }
 
     /** Returns how many of the requested instances the page covers, at least one. */
-    private static int answered(Replica from, List<InstanceId> asked, CopyPage copies) {
+    private static int covered(Replica from, List<InstanceId> asked, CopyPage copies) {
         if (copies.next().isEmpty()) {
             return asked.size();
         }

@@ -33,7 +33,7 @@ public final class HintedHandoff {
     private static final Logger log = LoggerFactory.getLogger(HintedHandoff.class);
 
     private final Hints hints;
-    private final Ownership state;
+    private final Ownership ownership;
     private final Replicas peers;
     private final ClusterConfig config;
     private final Scheduler timer;
@@ -43,7 +43,7 @@ public final class HintedHandoff {
     public HintedHandoff(
             Hints hints, Ownership state, Replicas peers, ClusterConfig config, Scheduler timer, LongSupplier ticker) {
         this.hints = hints;
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
         this.config = config;
         this.timer = timer;
@@ -55,7 +55,7 @@ public final class HintedHandoff {
     }
 
     private void sendHints() {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         hints.keepOnly(view.reachable().keySet());
         for (String node : view.reachable().keySet()) {
             peers.get(node, view).ifPresent(this::sendHints);
@@ -80,7 +80,7 @@ public final class HintedHandoff {
         peer.apply(changes, untilNanos).whenComplete((applied, error) -> {
             if (error == null) {
                 sendHints(peer);
-            } else if (isWorthAgain(Futures.cause(error))) {
+            } else if (isRetryable(Futures.cause(error))) {
                 changes.forEach(change -> hints.add(peer.id(), change, nowNanos));
             } else if (!closed) {
                 log.warn(
@@ -92,7 +92,7 @@ public final class HintedHandoff {
         });
     }
 
-    private static boolean isWorthAgain(Throwable failure) {
+    private static boolean isRetryable(Throwable failure) {
         return failure instanceof Unreachable
                 || failure instanceof OutcomeUnknown
                 || failure instanceof NotReady

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalStore implements AutoCloseable {
 
     /** How often status overrides are persisted if only the time at which an instance left has changed. */
-    private static final Duration KEEP_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration PERSIST_INTERVAL = Duration.ofSeconds(10);
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
@@ -59,19 +59,19 @@ public final class LocalStore implements AutoCloseable {
      * Maximum entries or leases of a short write. Such a write takes about as long as decoding its request, and less
      * than waking the writer.
      */
-    private static final int BRIEF_MAX = 1_024;
+    private static final int SHORT_WRITE_MAX = 1_024;
 
     private static final Logger log = LoggerFactory.getLogger(LocalStore.class);
 
     private final RegistrationStore store;
-    private final StatusOverrideStore keeper;
+    private final StatusOverrideStore overrides;
     private final StoreWriter writes;
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
-    private volatile Runnable refusalListener = () -> {};
+    private volatile Runnable rejectionListener = () -> {};
 
     // Confined to the writer until it has stopped.
-    private long keptVersion;
-    private long keptNanos;
+    private long persistedVersion;
+    private long persistedNanos;
     private long reportedNanos;
     private int expiredUnreported;
     private volatile int leases;
@@ -101,12 +101,12 @@ public final class LocalStore implements AutoCloseable {
             List<OperatorStatus> keptStatuses,
             StatusOverrideStore keeper) {
         this.store = store;
-        this.keeper = keeper;
+        this.overrides = keeper;
         this.writes = writer.apply(this::tick);
-        this.keptNanos = now.nanos();
-        this.reportedNanos = keptNanos - REPORT_INTERVAL.toNanos();
+        this.persistedNanos = now.nanos();
+        this.reportedNanos = persistedNanos - REPORT_INTERVAL.toNanos();
         store.restore(keptStatuses, now);
-        this.keptVersion = store.operatorStatusesVersion();
+        this.persistedVersion = store.operatorStatusesVersion();
     }
 
     /** Sets the listener for additions and removals of entries. Call before {@link #start}. */
@@ -131,7 +131,8 @@ public final class LocalStore implements AutoCloseable {
 
     /** Queues {@link RegistrationStore#heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
-        return writes.submit(deadlineNanos, () -> leases.size() <= BRIEF_MAX, now -> store.heartbeat(leases, now));
+        return writes.submit(
+                deadlineNanos, () -> leases.size() <= SHORT_WRITE_MAX, now -> store.heartbeat(leases, now));
     }
 
     /** Queues {@link RegistrationStore#deregister}. */
@@ -150,7 +151,7 @@ public final class LocalStore implements AutoCloseable {
             store.setStatus(id, status, reason, now);
             log.info("status of instance {} overridden to {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
             T result = after.apply(now);
-            return keep(now).thenApply(kept -> result);
+            return persist(now).thenApply(kept -> result);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
     }
@@ -173,7 +174,7 @@ public final class LocalStore implements AutoCloseable {
     }
 
     private boolean isBrief(InstanceId id, int entries) {
-        return entries <= BRIEF_MAX && store.entryCount(id) <= BRIEF_MAX;
+        return entries <= SHORT_WRITE_MAX && store.entryCount(id) <= SHORT_WRITE_MAX;
     }
 
     /** The authority of a copy received from another node. */
@@ -185,11 +186,11 @@ public final class LocalStore implements AutoCloseable {
     }
 
     /** Applies changes received from other nodes, each independently. */
-    public CompletionStage<List<ApplyOutcome>> take(List<Change> changes, long deadlineNanos) {
-        return take(changes, change -> Source.HOME, deadlineNanos);
+    public CompletionStage<List<ApplyOutcome>> merge(List<Change> changes, long deadlineNanos) {
+        return merge(changes, change -> Source.HOME, deadlineNanos);
     }
 
-    public CompletionStage<List<ApplyOutcome>> take(
+    public CompletionStage<List<ApplyOutcome>> merge(
             List<Change> changes, Function<Change, Source> source, long deadlineNanos) {
         BooleanSupplier isBrief = () -> changes.size() == 1
                 && isBrief(changes.get(0).id(), changes.get(0).entries().size());
@@ -204,15 +205,15 @@ public final class LocalStore implements AutoCloseable {
                 outcomes.add(outcome);
             }
             if (refused) {
-                refusalListener.run();
+                rejectionListener.run();
             }
             return outcomes;
         });
     }
 
     /** Sets the listener that runs, on the writer thread, when the store is too full for a copy. */
-    public void onRefusal(Runnable listener) {
-        refusalListener = listener;
+    public void onRejection(Runnable listener) {
+        rejectionListener = listener;
     }
 
     /** One step of a scan of the whole store. */
@@ -246,10 +247,10 @@ public final class LocalStore implements AutoCloseable {
         expiryListener = listener;
     }
 
-    private CompletionStage<Void> keep(Now now) {
-        keptVersion = store.operatorStatusesVersion();
-        keptNanos = now.nanos();
-        return keeper.keep(store.operatorStatuses());
+    private CompletionStage<Void> persist(Now now) {
+        persistedVersion = store.operatorStatusesVersion();
+        persistedNanos = now.nanos();
+        return overrides.save(store.operatorStatuses());
     }
 
     private boolean tick(Now now) {
@@ -265,8 +266,9 @@ public final class LocalStore implements AutoCloseable {
             expiredUnreported = 0;
             reportedNanos = now.nanos();
         }
-        if (store.operatorStatusesVersion() != keptVersion && now.nanos() - keptNanos >= KEEP_INTERVAL.toNanos()) {
-            keep(now);
+        if (store.operatorStatusesVersion() != persistedVersion
+                && now.nanos() - persistedNanos >= PERSIST_INTERVAL.toNanos()) {
+            persist(now);
         }
         return expiry.more();
     }
@@ -274,7 +276,7 @@ public final class LocalStore implements AutoCloseable {
     // ------------------------------------------------------------ reads
 
     /** Passes the instances under an entry to the consumer, without locking. */
-    public boolean forEachPeer(String entry, Consumer<? super InstanceView> peers) {
+    public boolean forEachInstance(String entry, Consumer<? super InstanceView> peers) {
         return store.forEachAvailable(entry, peers);
     }
 
@@ -294,7 +296,7 @@ public final class LocalStore implements AutoCloseable {
     }
 
     /** Returns true while self-preservation pauses lease expiry. */
-    public boolean isHolding() {
+    public boolean isSelfPreserving() {
         return store.isExpiryPaused();
     }
 
@@ -325,8 +327,8 @@ public final class LocalStore implements AutoCloseable {
     @Override
     public void close() {
         writes.close();
-        if (store.operatorStatusesVersion() != keptVersion) {
-            keeper.keep(store.operatorStatuses());
+        if (store.operatorStatusesVersion() != persistedVersion) {
+            overrides.save(store.operatorStatuses());
         }
     }
 }

@@ -46,7 +46,7 @@ public interface Replica {
     CompletionStage<ReplicaStatus> hello(long deadlineNanos);
 
     /** Applies a write as primary, the first phase of a write. The caller must replicate the result. */
-    CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos);
+    CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos);
 
     /** Merges replicated changes, each independently. */
     CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos);

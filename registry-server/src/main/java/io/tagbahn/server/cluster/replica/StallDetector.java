@@ -10,12 +10,12 @@ package io.tagbahn.server.cluster.replica;
  */
 public final class StallDetector {
 
-    private long signs;
-    private boolean doubted;
+    private long responses;
+    private boolean suspected;
     private boolean confirmed;
 
     /** The detector's state when a call was sent. */
-    public record Sent(long signs, boolean doubted) {}
+    public record Sent(long responses, boolean suspected) {}
 
     /**
      * Records that a call is sent.
@@ -23,13 +23,13 @@ public final class StallDetector {
      * @param late count of responses so far that arrived after their deadline; they are signs of life too
      */
     public synchronized Sent sent(long late) {
-        return new Sent(signs + late, doubted);
+        return new Sent(responses + late, suspected);
     }
 
     /** Records a response from the node. */
-    public synchronized void heard() {
-        signs++;
-        doubted = false;
+    public synchronized void responded() {
+        responses++;
+        suspected = false;
         confirmed = false;
     }
 
@@ -38,15 +38,15 @@ public final class StallDetector {
      *
      * @return true if this raised a suspicion, so that the node should be pinged at once
      */
-    public synchronized boolean unanswered(Sent sent, long late) {
-        if (signs + late != sent.signs()) {
-            doubted = false;
+    public synchronized boolean timedOut(Sent sent, long late) {
+        if (responses + late != sent.responses()) {
+            suspected = false;
             confirmed = false;
             return false;
         }
-        confirmed |= doubted && sent.doubted();
-        boolean arisen = !doubted;
-        doubted = true;
+        confirmed |= suspected && sent.suspected();
+        boolean arisen = !suspected;
+        suspected = true;
         return arisen;
     }
 

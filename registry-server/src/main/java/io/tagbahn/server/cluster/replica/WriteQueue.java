@@ -64,29 +64,29 @@ final class WriteQueue implements StoreWriter {
         this.thread = Threads.daemon("registry-writer", this::run);
     }
 
-    private record Write<T>(Function<Now, T> work, long deadlineNanos, CompletableFuture<T> answer) {
+    private record Write<T>(Function<Now, T> work, long deadlineNanos, CompletableFuture<T> result) {
 
-        void carryOut(Now now) {
+        void execute(Now now) {
             if (deadlineNanos - now.nanos() <= 0) {
-                answer.completeExceptionally(new Overloaded(
+                result.completeExceptionally(new Overloaded(
                         "the deadline passed in the write queue; nothing was changed",
                         Signal.TRY_ELSEWHERE,
                         Optional.empty()));
                 return;
             }
             try {
-                answer.complete(work.apply(now));
+                result.complete(work.apply(now));
             } catch (RegistryException e) {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
             } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
                 // Even these must not end the thread: the node would keep serving data that never changes.
                 log.error("a write failed", e);
-                answer.completeExceptionally(new RegistryFault("the write failed", e));
+                result.completeExceptionally(new RegistryFault("the write failed", e));
             }
         }
 
-        void refuse() {
-            answer.completeExceptionally(stopping());
+        void reject() {
+            result.completeExceptionally(stopping());
         }
     }
 
@@ -101,21 +101,21 @@ final class WriteQueue implements StoreWriter {
     public <T> CompletionStage<T> submit(long deadlineNanos, Function<Now, T> work) {
         Write<T> write = new Write<>(work, deadlineNanos, new CompletableFuture<>());
         if (closed) {
-            write.refuse();
-            return write.answer();
+            write.reject();
+            return write.result();
         }
         unfinished.incrementAndGet();
         if (!queue.offer(write)) {
             unfinished.decrementAndGet();
-            write.answer()
+            write.result()
                     .completeExceptionally(new Overloaded(
                             "the write queue of this node is full; retry on another node",
                             Signal.TRY_ELSEWHERE,
                             Optional.empty()));
         } else if (closed && queue.remove(write)) {
-            write.refuse();
+            write.reject();
         }
-        return Span.carried(write.answer());
+        return Span.carried(write.result());
     }
 
     @Override
@@ -126,8 +126,8 @@ final class WriteQueue implements StoreWriter {
                 // A due tick runs first, because it may expire the lease that the write concerns.
                 if (!closed && !isTickDue(now) && isBrief.getAsBoolean()) {
                     Write<T> write = new Write<>(work, deadlineNanos, new CompletableFuture<>());
-                    write.carryOut(now);
-                    return write.answer();
+                    write.execute(now);
+                    return write.result();
                 }
             } finally {
                 store.unlock();
@@ -170,7 +170,7 @@ final class WriteQueue implements StoreWriter {
                 ticksOn = tickSafely(now);
             }
             if (write != null) {
-                write.carryOut(now);
+                write.execute(now);
                 unfinished.decrementAndGet();
             }
         } finally {
@@ -205,7 +205,7 @@ final class WriteQueue implements StoreWriter {
             Thread.currentThread().interrupt();
         }
         for (Write<?> left = queue.poll(); left != null; left = queue.poll()) {
-            left.refuse();
+            left.reject();
         }
     }
 }

@@ -46,26 +46,26 @@ public final class ClusterView {
     private final String self;
     private final List<ClusterMember> all;
     private final Map<String, ClusterMember> reachable;
-    private final Placement read;
-    private final Placement next;
-    private final Placement nextHomes;
-    private final Placement readHomes;
+    private final Placement current;
+    private final Placement pending;
+    private final Placement pendingHomes;
+    private final Placement currentHomes;
     private final List<Placement> writeOwners;
     private final List<Placement> writeHomes;
     private final Set<Ring> writeRings;
-    private final List<Listed> listed;
+    private final List<ListableRing> listableRings;
     private final long hash;
-    private final boolean isFilling;
+    private final boolean hasJoiningMembers;
     private final Digests digests;
 
     /** A ring over which all entries can be listed. */
-    public final class Listed {
+    public final class ListableRing {
         private final Placement placement;
         private final long hash;
         /** The last result, cached because most requests are the same. */
         private volatile @Nullable Cover known;
 
-        Listed(Placement placement) {
+        ListableRing(Placement placement) {
             this.placement = placement;
             this.hash = hashOf(placement.ring());
         }
@@ -78,11 +78,11 @@ public final class ClusterView {
          * Selects a small set of nodes that owns all entries, or as many entries as possible. It includes this node if
          * it can.
          *
-         * @param useless nodes to exclude
+         * @param excluded nodes to exclude
          */
         public Cover cover(Set<String> useless) {
             Cover last = known;
-            if (last != null && last.useless().equals(useless)) {
+            if (last != null && last.excluded().equals(useless)) {
                 return last;
             }
             Set<String> usable = new LinkedHashSet<>(reachable.keySet());
@@ -102,9 +102,9 @@ public final class ClusterView {
     /**
      * A set of nodes to ask for all entries.
      *
-     * @param whole whether they own every entry
+     * @param complete whether they own every entry
      */
-    public record Cover(Set<String> useless, Set<String> nodes, boolean whole) {}
+    public record Cover(Set<String> excluded, Set<String> nodes, boolean complete) {}
 
     private ClusterView(
             String self,
@@ -113,8 +113,8 @@ public final class ClusterView {
             List<Ring> recent,
             List<Ring> past,
             @Nullable ClusterView before) {
-        Ring likeNext = before == null ? Ring.empty() : before.nextRing();
-        Ring likeRead = before == null ? Ring.empty() : before.readRing();
+        Ring likeNext = before == null ? Ring.empty() : before.pendingRing();
+        Ring likeRead = before == null ? Ring.empty() : before.currentRing();
         this.self = self;
         this.reachable = new LinkedHashMap<>();
         List<RingMember> onNext = new ArrayList<>();
@@ -134,34 +134,34 @@ public final class ClusterView {
         Ring nextRing = likeNext.withMembers(onNext.isEmpty() ? onRead : onNext);
         List<RingMember> readers = onRead.isEmpty() ? onNext : onRead;
         Ring readRing = likeRead.isOf(readers) ? likeRead : nextRing.withMembers(readers);
-        this.next = new Placement(nextRing, replicas);
-        this.read = readRing.equals(nextRing) ? next : new Placement(readRing, replicas);
-        this.nextHomes = new Placement(nextRing, HOMES);
+        this.pending = new Placement(nextRing, replicas);
+        this.current = readRing.equals(nextRing) ? pending : new Placement(readRing, replicas);
+        this.pendingHomes = new Placement(nextRing, HOMES);
         Set<Ring> rings = new LinkedHashSet<>(List.of(nextRing, readRing));
         rings.addAll(recent);
-        this.readHomes = readRing.equals(nextRing) ? nextHomes : new Placement(readRing, HOMES);
+        this.currentHomes = readRing.equals(nextRing) ? pendingHomes : new Placement(readRing, HOMES);
         this.writeRings = rings;
-        this.listed = new ArrayList<>();
-        listed.add(new Listed(read));
+        this.listableRings = new ArrayList<>();
+        listableRings.add(new ListableRing(current));
         for (Ring ring : past) {
             if (!ring.isEmpty() && !ring.equals(readRing)) {
-                listed.add(new Listed(new Placement(ring, replicas)));
+                listableRings.add(new ListableRing(new Placement(ring, replicas)));
             }
         }
         this.writeOwners = rings.stream()
-                .map(ring -> ring.equals(nextRing) ? next : new Placement(ring, replicas))
+                .map(ring -> ring.equals(nextRing) ? pending : new Placement(ring, replicas))
                 .toList();
         this.writeHomes = rings.stream()
                 .map(ring -> ring.equals(nextRing)
-                        ? nextHomes
-                        : ring.equals(readRing) ? readHomes : new Placement(ring, HOMES))
+                        ? pendingHomes
+                        : ring.equals(readRing) ? currentHomes : new Placement(ring, HOMES))
                 .toList();
         this.all = List.copyOf(all);
         this.hash = hashOf(nextRing);
-        this.isFilling = filling;
+        this.hasJoiningMembers = filling;
         this.digests = before != null && nextRing.equals(likeNext)
                 ? before.digests
-                : new Digests(self, sharesBy(this::futureHomes, this::futureOwners));
+                : new Digests(self, expectedCopiesBy(this::pendingHomes, this::pendingOwners));
     }
 
     /** Returns the hash that identifies a ring in messages between nodes. */
@@ -205,7 +205,7 @@ public final class ClusterView {
                         member.state(),
                         member.incarnation(),
                         member.locality(),
-                        OptionalDouble.of(nextRing().share(member.id()))))
+                        OptionalDouble.of(pendingRing().share(member.id()))))
                 .toList();
     }
 
@@ -232,7 +232,7 @@ public final class ClusterView {
     /** Returns a hash of both the pending and the current ring. */
     public long layout() {
         long sum = hash;
-        for (RingMember member : read.ring().members()) {
+        for (RingMember member : current.ring().members()) {
             sum = ContentHash.mixed(sum, ContentHash.of(member.id()));
             sum = ContentHash.mixed(sum, ContentHash.of(member.zone().orElse("")));
             sum = ContentHash.mixed(sum, member.weight());
@@ -241,25 +241,25 @@ public final class ClusterView {
     }
 
     public int replicas() {
-        return next.replicas();
+        return pending.replicas();
     }
 
-    public Ring readRing() {
-        return read.ring();
+    public Ring currentRing() {
+        return current.ring();
     }
 
-    public Ring nextRing() {
-        return next.ring();
+    public Ring pendingRing() {
+        return pending.ring();
     }
 
     /** Returns the placements that state transfer must cover: the pending and the current one. */
-    public List<Placement> toFill() {
-        return read == next ? List.of(next) : List.of(next, read);
+    public List<Placement> transferPlacements() {
+        return current == pending ? List.of(pending) : List.of(pending, current);
     }
 
     /** Returns true if any reachable member is still bootstrapping. */
-    public boolean isFilling() {
-        return isFilling;
+    public boolean hasJoiningMembers() {
+        return hasJoiningMembers;
     }
 
     /** Returns true if the member is still bootstrapping. */
@@ -269,16 +269,16 @@ public final class ClusterView {
     }
 
     /** Returns which copies each node should have on the pending ring. */
-    public ExpectedCopies shares() {
+    public ExpectedCopies expectedCopies() {
         return digests.copies();
     }
 
     /** Returns which copies each node needs now, on the current and the pending ring. */
-    public ExpectedCopies presentShares() {
-        return sharesBy(this::presentHomes, this::presentOwners);
+    public ExpectedCopies neededCopies() {
+        return expectedCopiesBy(this::presentHomes, this::presentOwners);
     }
 
-    private static ExpectedCopies sharesBy(
+    private static ExpectedCopies expectedCopiesBy(
             Function<InstanceId, Collection<String>> homes, Function<String, Collection<String>> owners) {
         return new ExpectedCopies(new Owners() {
             @Override
@@ -303,18 +303,18 @@ public final class ClusterView {
 
     /** Returns the homes on the current and the pending ring. */
     Set<String> presentHomes(InstanceId id) {
-        Set<String> nodes = new LinkedHashSet<>(nextHomes.owners(id.value()));
-        if (read != next) {
-            nodes.addAll(new Placement(read.ring(), HOMES).owners(id.value()));
+        Set<String> nodes = new LinkedHashSet<>(pendingHomes.owners(id.value()));
+        if (current != pending) {
+            nodes.addAll(new Placement(current.ring(), HOMES).owners(id.value()));
         }
         return nodes;
     }
 
     /** Returns the owners on the current and the pending ring. */
     Set<String> presentOwners(String entry) {
-        Set<String> nodes = new LinkedHashSet<>(next.owners(entry));
-        if (read != next) {
-            nodes.addAll(read.owners(entry));
+        Set<String> nodes = new LinkedHashSet<>(pending.owners(entry));
+        if (current != pending) {
+            nodes.addAll(current.owners(entry));
         }
         return nodes;
     }
@@ -325,27 +325,27 @@ public final class ClusterView {
 
     /** Returns the owners to read an entry from, in ring order. */
     public List<String> owners(String entry) {
-        return read.owners(entry);
+        return current.owners(entry);
     }
 
     /** Returns true if this node is among the {@linkplain #owners owners} of an entry. */
     public boolean isOwnedHere(String entry) {
-        return read.owns(self, entry);
+        return current.owns(self, entry);
     }
 
     /** Returns the owners on the pending ring. */
-    public List<String> futureOwners(String entry) {
-        return next.owners(entry);
+    public List<String> pendingOwners(String entry) {
+        return pending.owners(entry);
     }
 
     /** Returns the homes on the pending ring, first home first. */
-    public List<String> futureHomes(InstanceId id) {
-        return nextHomes.owners(id.value());
+    public List<String> pendingHomes(InstanceId id) {
+        return pendingHomes.owners(id.value());
     }
 
     /** Returns true if this node is the instance's first home on the current ring. */
     public boolean isFirstHome(InstanceId id) {
-        List<String> homes = readHomes.owners(id.value());
+        List<String> homes = currentHomes.owners(id.value());
         return !homes.isEmpty() && homes.get(0).equals(self);
     }
 
@@ -358,8 +358,8 @@ public final class ClusterView {
     /** Groups entries by the nodes that receive their writes, preserving their order. */
     public Map<String, List<String>> byWriteOwner(List<String> entries) {
         Map<String, List<String>> owned = new LinkedHashMap<>();
-        if (!entries.isEmpty() && isStable() && next.isAllOwnAll()) {
-            next.ring().ids().forEach(owner -> owned.put(owner, entries));
+        if (!entries.isEmpty() && isStable() && pending.isAllOwnAll()) {
+            pending.ring().ids().forEach(owner -> owned.put(owner, entries));
             return owned;
         }
         for (String entry : entries) {
@@ -399,7 +399,7 @@ public final class ClusterView {
 
     /** Returns how many copies a record should have. */
     public int homesWanted() {
-        return Math.min(HOMES, next.ring().size());
+        return Math.min(HOMES, pending.ring().size());
     }
 
     /** Returns true if this node receives the writes for an entry. */
@@ -418,8 +418,8 @@ public final class ClusterView {
     }
 
     /** Returns the rings usable for listings: the current one, then previous ones, newest first. */
-    public List<Listed> listed() {
-        return listed;
+    public List<ListableRing> listableRings() {
+        return listableRings;
     }
 
     /**

@@ -21,7 +21,7 @@ public interface Membership extends AutoCloseable {
      * Adds a listener that runs when this node learns that others had declared it dead, so that it may have missed
      * writes. It runs on any thread and must not block.
      */
-    default void onTakenForDead(Runnable listener) {
+    default void onDeclaredDead(Runnable listener) {
         // A static member list declares nobody dead.
     }
 

@@ -37,7 +37,7 @@ final class HeartbeatBatcher {
     /** Maximum leases of a call that is batched. A larger call is worth its own messages. */
     static final int LEASES_MAX = 50;
     /** How long batching pauses after a wait that gained nothing. */
-    static final Duration REST = Duration.ofSeconds(2);
+    static final Duration PAUSE = Duration.ofSeconds(2);
 
     private static final long WAIT_NANOS = WAIT.toNanos();
     /** A call with less time left is not batched, so that it neither waits nor shortens the deadline of others. */
@@ -55,7 +55,7 @@ final class HeartbeatBatcher {
 
     // Written under this object's lock; may be read without it.
     private volatile @Nullable Batch open;
-    private boolean gathering;
+    private boolean batching;
     private boolean closed;
     private long countedFromNanos;
     private int counted;
@@ -90,7 +90,7 @@ final class HeartbeatBatcher {
         // A traced call is not batched, so that its trace shows its own messages.
         boolean mayWait =
                 leases.size() <= LEASES_MAX && deadlineNanos - nowNanos >= LEFT_NANOS_MIN && Span.current() == null;
-        if (!mayWait || !isGathering(nowNanos)) {
+        if (!mayWait || !isBatching(nowNanos)) {
             return homes.renew(leases, deadlineNanos);
         }
         int bytes = 0;
@@ -121,36 +121,36 @@ final class HeartbeatBatcher {
         return joined.votes;
     }
 
-    private synchronized boolean isGathering(long nowNanos) {
-        if (!gathering && nowNanos - countedFromNanos >= 0) {
+    private synchronized boolean isBatching(long nowNanos) {
+        if (!batching && nowNanos - countedFromNanos >= 0) {
             if (nowNanos - countedFromNanos > WAIT_NANOS) {
                 countedFromNanos = nowNanos;
                 counted = 0;
             }
-            gathering = ++counted > DENSE;
+            batching = ++counted > DENSE;
         }
-        return gathering;
+        return batching;
     }
 
     private Batch begin(long nowNanos, long deadlineNanos) {
         Batch batch = new Batch();
         batch.firstNanos = nowNanos;
         batch.deadlineNanos = deadlineNanos;
-        batch.end = timer.after(WAIT, () -> waited(batch));
+        batch.end = timer.after(WAIT, () -> flush(batch));
         open = batch;
         return batch;
     }
 
-    private void waited(Batch batch) {
+    private void flush(Batch batch) {
         synchronized (this) {
             if (open != batch) {
                 return; // already sent because it was full
             }
             open = null;
             if (batch.lastNanos - batch.firstNanos < WAIT_NANOS / 2) {
-                gathering = false;
+                batching = false;
                 counted = 0;
-                countedFromNanos = ticker.getAsLong() + REST.toNanos();
+                countedFromNanos = ticker.getAsLong() + PAUSE.toNanos();
             }
         }
         send(batch);

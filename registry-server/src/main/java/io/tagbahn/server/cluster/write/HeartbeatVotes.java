@@ -42,7 +42,7 @@ final class HeartbeatVotes {
                 of.superseded = true;
             } else if (unknown.contains(lease)) {
                 of.lacking.add(home);
-                of.unknown |= said.node().filled();
+                of.unknown |= said.node().bootstrapped();
             } else {
                 of.renewed.add(home);
             }

@@ -32,8 +32,8 @@ import java.util.function.LongSupplier;
  */
 public final class LeaseExpiry {
 
-    private final LocalStore replica;
-    private final Ownership state;
+    private final LocalStore local;
+    private final Ownership ownership;
     private final Replicas peers;
     private final Hints hints;
     private final Duration peerTimeout;
@@ -46,8 +46,8 @@ public final class LeaseExpiry {
             Hints hints,
             Duration peerTimeout,
             LongSupplier ticker) {
-        this.replica = replica;
-        this.state = state;
+        this.local = replica;
+        this.ownership = state;
         this.peers = peers;
         this.hints = hints;
         this.peerTimeout = peerTimeout;
@@ -55,15 +55,15 @@ public final class LeaseExpiry {
     }
 
     public void accept(Expiry expiry) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return;
         }
-        ask(view, expiry.ending());
-        tell(view, expiry.ended());
+        confirmWithHomes(view, expiry.ending());
+        sendRemovals(view, expiry.ended());
     }
 
-    private void ask(ClusterView view, List<InstanceSnapshot> ending) {
+    private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {
         Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
         for (InstanceSnapshot held : ending) {
             for (String home : view.homes(held.id())) {
@@ -77,7 +77,7 @@ public final class LeaseExpiry {
         byHome.forEach((home, leases) -> peers.get(home, view)
                 .filter(peer -> !peer.isStalled())
                 .ifPresent(peer -> peer.leases(leases, untilNanos)
-                        .thenCompose(left -> replica.write(untilNanos, (store, now) -> {
+                        .thenCompose(left -> local.write(untilNanos, (store, now) -> {
                             prolong(store, leases, left, now);
                             return left;
                         }))));
@@ -91,7 +91,7 @@ public final class LeaseExpiry {
         }
     }
 
-    private void tell(ClusterView view, List<InstanceSnapshot> ended) {
+    private void sendRemovals(ClusterView view, List<InstanceSnapshot> ended) {
         Map<String, List<Change>> byNode = new LinkedHashMap<>();
         for (InstanceSnapshot held : ended) {
             Set<String> nodes = new LinkedHashSet<>();

@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryWrite {
 
     /** The primary and its response. */
-    record Verdict(Replica by, WriteResponse decided) {}
+    record Result(Replica primary, WriteResponse response) {}
 
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final List<Replica> homes;
-    private final WriteRequest decision;
+    private final WriteRequest request;
     private final long deadlineNanos;
     private final long timeoutNanos;
     private final LongSupplier ticker;
-    private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-    private @Nullable Verdict best;
+    private @Nullable Result best;
     private @Nullable RegistryException failure;
     private int answered;
     private int notFound;
@@ -47,20 +47,20 @@ final class PrimaryWrite {
     private PrimaryWrite(
             List<Replica> homes, WriteRequest decision, long deadlineNanos, Duration timeout, LongSupplier ticker) {
         this.homes = homes;
-        this.decision = decision;
+        this.request = decision;
         this.deadlineNanos = deadlineNanos;
         this.timeoutNanos = timeout.toNanos();
         this.ticker = ticker;
     }
 
-    static CompletionStage<Verdict> decide(
+    static CompletionStage<Result> apply(
             List<Replica> homes, WriteRequest decision, long deadlineNanos, Duration timeout, LongSupplier ticker) {
         PrimaryWrite decider = new PrimaryWrite(homes, decision, deadlineNanos, timeout, ticker);
-        decider.ask(0);
-        return decider.verdict;
+        decider.tryHome(0);
+        return decider.result;
     }
 
-    private void ask(int index) {
+    private void tryHome(int index) {
         long nowNanos = ticker.getAsLong();
         if (index == homes.size() || (index > 0 && deadlineNanos - nowNanos <= 0)) {
             conclude();
@@ -68,33 +68,33 @@ final class PrimaryWrite {
         }
         Replica home = homes.get(index);
         long untilNanos = Math.min(deadlineNanos - nowNanos, timeoutNanos) + nowNanos;
-        home.decide(decision, untilNanos).whenComplete((decided, error) -> {
+        home.applyAsPrimary(request, untilNanos).whenComplete((decided, error) -> {
             if (error == null) {
-                took(new Verdict(home, decided), index);
+                onResponse(new Result(home, decided), index);
             } else if (Futures.cause(error) instanceof RegistryException refusal) {
-                refused(refusal, index);
+                onError(refusal, index);
             } else {
-                verdict.completeExceptionally(error);
+                result.completeExceptionally(error);
             }
         });
     }
 
-    private void took(Verdict next, int index) {
+    private void onResponse(Result next, int index) {
         answered++;
-        boolean goOn = decision instanceof WriteRequest.Deregistration
-                && !next.decided().known();
+        boolean goOn = request instanceof WriteRequest.Deregistration
+                && !next.response().known();
         if (!goOn) {
-            verdict.complete(next);
+            result.complete(next);
             return;
         }
-        Verdict before = best;
-        if (before == null || before.decided().generation() < next.decided().generation()) {
+        Result before = best;
+        if (before == null || before.response().generation() < next.response().generation()) {
             best = next;
         }
-        ask(index + 1);
+        tryHome(index + 1);
     }
 
-    private void refused(RegistryException refusal, int index) {
+    private void onError(RegistryException refusal, int index) {
         if (refusal instanceof NotFound) {
             notFound++;
         } else if (refusal instanceof Unreachable
@@ -107,25 +107,25 @@ final class PrimaryWrite {
                 failure = refusal;
             }
         } else {
-            verdict.completeExceptionally(refusal); // a conflict or an invalid request, which another home would not
+            result.completeExceptionally(refusal); // a conflict or an invalid request, which another home would not
             // change
             return;
         }
-        ask(index + 1);
+        tryHome(index + 1);
     }
 
     private void conclude() {
-        Verdict known = best;
+        Result known = best;
         RegistryException failed = failure;
-        if (known != null && (known.decided().generation() > 0 || answered > homes.size() / 2)) {
-            verdict.complete(known);
+        if (known != null && (known.response().generation() > 0 || answered > homes.size() / 2)) {
+            result.complete(known);
         } else if (notFound > homes.size() / 2 || (notFound > 0 && failed == null)) {
-            verdict.completeExceptionally(new NotFound("instance " + decision.id() + " is not registered"));
+            result.completeExceptionally(new NotFound("instance " + request.id() + " is not registered"));
         } else if (failed instanceof OutcomeUnknown || failed instanceof Overloaded) {
-            verdict.completeExceptionally(failed);
+            result.completeExceptionally(failed);
         } else {
-            verdict.completeExceptionally(
-                    new NotReady("no home of instance " + decision.id() + " could be reached", Optional.of(AGAIN)));
+            result.completeExceptionally(new NotReady(
+                    "no home of instance " + request.id() + " could be reached", Optional.of(RETRY_AFTER)));
         }
     }
 }

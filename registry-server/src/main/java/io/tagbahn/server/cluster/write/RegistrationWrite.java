@@ -33,19 +33,19 @@ import java.util.function.Function;
 final class RegistrationWrite {
 
     private final Replicas peers;
-    private final WriteFanOut telling;
-    private final Deciding decision;
+    private final WriteFanOut fanOut;
+    private final Primary primary;
 
-    RegistrationWrite(Replicas peers, WriteFanOut telling, Deciding decision) {
+    RegistrationWrite(Replicas peers, WriteFanOut telling, Primary decision) {
         this.peers = peers;
-        this.telling = telling;
-        this.decision = decision;
+        this.fanOut = telling;
+        this.primary = decision;
     }
 
     /** Runs the first phase of a write. */
     @FunctionalInterface
-    interface Deciding {
-        CompletionStage<PrimaryWrite.Verdict> decide(ClusterView view, WriteRequest decision, long deadlineNanos);
+    interface Primary {
+        CompletionStage<PrimaryWrite.Result> apply(ClusterView view, WriteRequest decision, long deadlineNanos);
     }
 
     /**
@@ -77,20 +77,20 @@ final class RegistrationWrite {
 
     /** Executes a registration whose generation is fixed. */
     CompletionStage<WriteResult> register(ClusterView view, RegisterCommand command, long deadlineNanos, Raise raise) {
-        return decision.decide(view, new WriteRequest.Registration(command), deadlineNanos)
+        return primary.apply(view, new WriteRequest.Registration(command), deadlineNanos)
                 .handle((verdict, error) -> error == null
-                        ? told(view, command, verdict, deadlineNanos, raise)
-                        : refused(view, command, error, deadlineNanos, raise))
+                        ? replicate(view, command, verdict, deadlineNanos, raise)
+                        : onRejected(view, command, error, deadlineNanos, raise))
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<WriteResult> told(
-            ClusterView view, RegisterCommand command, PrimaryWrite.Verdict verdict, long deadlineNanos, Raise raise) {
-        return telling.tell(view, verdict, deadlineNanos).thenCompose(told -> {
-            if (told.better().isPresent()) {
-                return giveWay(view, command, verdict, told, deadlineNanos, raise);
+    private CompletionStage<WriteResult> replicate(
+            ClusterView view, RegisterCommand command, PrimaryWrite.Result verdict, long deadlineNanos, Raise raise) {
+        return fanOut.replicate(view, verdict, deadlineNanos).thenCompose(told -> {
+            if (told.newer().isPresent()) {
+                return resolveConflict(view, command, verdict, told, deadlineNanos, raise);
             }
-            WriteResponse decided = verdict.decided();
+            WriteResponse decided = verdict.response();
             return CompletableFuture.completedFuture(new WriteResult(
                     decided.generation(),
                     Duration.ofMillis(decided.record().orElseThrow().leaseMillis()),
@@ -100,7 +100,7 @@ final class RegistrationWrite {
     }
 
     /** Retries with a higher generation if the primary knows a newer one. */
-    private CompletionStage<WriteResult> refused(
+    private CompletionStage<WriteResult> onRejected(
             ClusterView view, RegisterCommand command, Throwable error, long deadlineNanos, Raise raise) {
         return Futures.cause(error) instanceof StaleGeneration stale && raise.left() > 0
                 ? register(view, raise.above(command, stale.current()), deadlineNanos, raise.next())
@@ -108,16 +108,16 @@ final class RegistrationWrite {
     }
 
     /** Resolves a conflict in which some node has a newer generation than the primary had. */
-    private CompletionStage<WriteResult> giveWay(
+    private CompletionStage<WriteResult> resolveConflict(
             ClusterView view,
             RegisterCommand command,
-            PrimaryWrite.Verdict verdict,
-            WriteFanOut.Told told,
+            PrimaryWrite.Result verdict,
+            WriteFanOut.Acks told,
             long deadlineNanos,
             Raise raise) {
         InstanceId id = command.instance().id();
-        String by = verdict.by().id();
-        return known(view, by, by, id, deadlineNanos).thenCompose(decided -> {
+        String by = verdict.primary().id();
+        return fetch(view, by, by, id, deadlineNanos).thenCompose(decided -> {
             for (Change change : decided) {
                 if (change instanceof Change.RecordCopy record
                         && record.generation() >= told.newest()
@@ -130,23 +130,23 @@ final class RegistrationWrite {
                             view.homesWanted()));
                 }
             }
-            return known(view, told.better().orElseThrow(), by, id, deadlineNanos)
-                    .thenCompose(better -> takeBack(view, verdict.decided(), better, deadlineNanos))
+            return fetch(view, told.newer().orElseThrow(), by, id, deadlineNanos)
+                    .thenCompose(better -> rollBack(view, verdict.response(), better, deadlineNanos))
                     .thenCompose(done -> raise.left() > 0
                             ? register(view, raise.above(command, told.newest()), deadlineNanos, raise.next())
                             : CompletableFuture.failedFuture(new StaleGeneration(
                                     "instance " + id + " is known up to generation " + told.newest()
                                             + ", got generation "
-                                            + verdict.decided().generation(),
+                                            + verdict.response().generation(),
                                     told.newest())));
         });
     }
 
     /** Fetches a node's copy of an instance, as another node should have it. Returns nothing if the call fails. */
-    private CompletionStage<List<Change>> known(
+    private CompletionStage<List<Change>> fetch(
             ClusterView view, String node, String asker, InstanceId id, long deadlineNanos) {
         return peers.get(node, view)
-                .map(knowing -> knowing.copiesOf(asker, List.of(id), telling.untilNanos(deadlineNanos))
+                .map(knowing -> knowing.copiesOf(asker, List.of(id), fanOut.untilNanos(deadlineNanos))
                         .handle((copies, error) -> error == null ? copies.changes() : List.<Change>of()))
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
@@ -161,17 +161,17 @@ final class RegistrationWrite {
     }
 
     /** Rolls back a rejected registration by sending the winning state to the nodes that accepted it. */
-    private CompletionStage<Void> takeBack(
+    private CompletionStage<Void> rollBack(
             ClusterView view, WriteResponse refused, List<Change> better, long deadlineNanos) {
         Change.RecordCopy taken = refused.record().orElseThrow();
         Map<String, Change> changes = new LinkedHashMap<>();
         for (Change change : better) {
             if (change instanceof Change.RecordCopy record) {
-                changes.putAll(WriteFanOut.shares(view, record, taken.entries()));
+                changes.putAll(WriteFanOut.changesByNode(view, record, taken.entries()));
             } else if (change instanceof Change.Removal removal) {
-                WriteFanOut.shares(view, taken, List.of()).keySet().forEach(node -> changes.put(node, removal));
+                WriteFanOut.changesByNode(view, taken, List.of()).keySet().forEach(node -> changes.put(node, removal));
             }
         }
-        return telling.send(view, changes, deadlineNanos).handle((done, error) -> null);
+        return fanOut.send(view, changes, deadlineNanos).handle((done, error) -> null);
     }
 }

@@ -37,7 +37,7 @@ final class TagAdditionBatcher {
     private final Registrar registrar;
     private final LongSupplier ticker;
     /** Has a key for each addition in progress. Guarded by this. */
-    private final Map<Whole, List<Part>> waiting = new HashMap<>();
+    private final Map<Key, List<Part>> waiting = new HashMap<>();
 
     /** Executes one addition. */
     @FunctionalInterface
@@ -46,9 +46,9 @@ final class TagAdditionBatcher {
     }
 
     /** The fields that parts must share to be merged. */
-    private record Whole(Instance instance, OptionalLong generation, Optional<Duration> lease) {}
+    private record Key(Instance instance, OptionalLong generation, Optional<Duration> lease) {}
 
-    private record Part(RegisterCommand command, long deadlineNanos, CompletableFuture<WriteResult> answer) {}
+    private record Part(RegisterCommand command, long deadlineNanos, CompletableFuture<WriteResult> result) {}
 
     TagAdditionBatcher(Registrar registrar, LongSupplier ticker) {
         this.ticker = ticker;
@@ -60,24 +60,24 @@ final class TagAdditionBatcher {
         if (command.tags().size() > TAGS_MAX || deadlineNanos - ticker.getAsLong() < LEFT_NANOS_MIN) {
             return registrar.register(command, deadlineNanos);
         }
-        Whole whole = new Whole(command.instance(), command.generation(), command.lease());
+        Key whole = new Key(command.instance(), command.generation(), command.lease());
         Part part = new Part(command, deadlineNanos, new CompletableFuture<>());
         List<Part> others;
         synchronized (this) {
             others = waiting.putIfAbsent(whole, new ArrayList<>());
             if (others != null && others.size() < WAITING_MAX) {
                 others.add(part);
-                return Span.carried(part.answer());
+                return Span.carried(part.result());
             }
         }
-        CompletionStage<WriteResult> done = carryOut(List.of(part));
+        CompletionStage<WriteResult> done = execute(List.of(part));
         if (others == null) {
             done.whenComplete((written, error) -> next(whole));
         }
-        return part.answer();
+        return part.result();
     }
 
-    private void next(Whole whole) {
+    private void next(Key whole) {
         List<Part> parts;
         synchronized (this) {
             parts = Objects.requireNonNull(waiting.remove(whole));
@@ -86,20 +86,20 @@ final class TagAdditionBatcher {
             }
             waiting.put(whole, new ArrayList<>());
         }
-        carryOut(parts).whenComplete((written, error) -> next(whole));
+        execute(parts).whenComplete((written, error) -> next(whole));
     }
 
-    private CompletionStage<WriteResult> carryOut(List<Part> parts) {
+    private CompletionStage<WriteResult> execute(List<Part> parts) {
         return CompletableFuture.completedFuture(parts)
                 .thenCompose(this::register)
                 .whenComplete((written, error) -> {
                     for (Part part : parts) {
                         if (error == null) {
-                            part.answer().complete(written);
+                            part.result().complete(written);
                         } else if (parts.size() == 1 || !(Futures.cause(error) instanceof InvalidArgument)) {
-                            part.answer().completeExceptionally(error);
+                            part.result().completeExceptionally(error);
                         } else {
-                            carryOut(List.of(part)); // retry alone: another part may have caused the merged write to
+                            execute(List.of(part)); // retry alone: another part may have caused the merged write to
                             // exceed a limit
                         }
                     }

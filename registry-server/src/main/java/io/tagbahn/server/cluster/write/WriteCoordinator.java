@@ -55,21 +55,21 @@ import java.util.function.LongSupplier;
  */
 public final class WriteCoordinator {
 
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private static final Duration UNTIL_SEEN = Duration.ofMillis(250);
+    private static final Duration JOINING_RETRY_AFTER = Duration.ofMillis(250);
 
     /** How far ahead of this node's clock a generation may be chosen. Homes reject one that is much further ahead. */
     private static final Duration GENERATION_RAISED_MAX = RegistrationStore.GENERATION_AHEAD_MAX.minusMinutes(1);
 
     private final LocalStore local;
-    private final Ownership state;
+    private final Ownership ownership;
     private final Replicas peers;
-    private final WriteFanOut telling;
-    private final RegistrationWrite registering;
+    private final WriteFanOut fanOut;
+    private final RegistrationWrite registrations;
     private final TagAdditionBatcher additions;
-    private final HeartbeatBatcher renewals;
-    private final CopyTransfer copying;
+    private final HeartbeatBatcher heartbeats;
+    private final CopyTransfer transfer;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
     private final InstantSource clock;
@@ -85,16 +85,16 @@ public final class WriteCoordinator {
             LongSupplier ticker,
             InstantSource clock) {
         this.local = local;
-        this.state = state;
+        this.ownership = state;
         this.peers = peers;
-        this.telling = new WriteFanOut(state::view, peers, hints, peerTimeout, ticker);
-        this.registering = new RegistrationWrite(peers, telling, this::decide);
+        this.fanOut = new WriteFanOut(state::view, peers, hints, peerTimeout, ticker);
+        this.registrations = new RegistrationWrite(peers, fanOut, this::applyAsPrimary);
         this.additions = new TagAdditionBatcher(
                 (command, deadlineNanos) ->
-                        registering.register(state.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
+                        registrations.register(state.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
                 ticker);
-        this.renewals = new HeartbeatBatcher(this::renew, timer, ticker);
-        this.copying = copying;
+        this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
+        this.transfer = copying;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
         this.clock = clock;
@@ -105,7 +105,7 @@ public final class WriteCoordinator {
      * above any that a home knows.
      */
     public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return local.register(command, deadlineNanos)
                     .thenApply(granted -> new WriteResult(granted.generation(), granted.lease(), 1, 1));
@@ -116,10 +116,10 @@ public final class WriteCoordinator {
         if (command.generation().isPresent()) {
             return command.mode() == RegisterMode.ADD
                     ? additions.add(command, deadlineNanos)
-                    : registering.register(view, command, deadlineNanos, RegistrationWrite.Raise.NEVER);
+                    : registrations.register(view, command, deadlineNanos, RegistrationWrite.Raise.NEVER);
         }
         long nowMillis = clock.millis();
-        return registering.register(
+        return registrations.register(
                 view,
                 command.withGeneration(OptionalLong.of(nowMillis)),
                 deadlineNanos,
@@ -128,7 +128,7 @@ public final class WriteCoordinator {
 
     /** Deregisters an instance. Also succeeds if it is not registered. */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return local.deregister(lease, deadlineNanos).thenAccept(done -> {});
         }
@@ -148,29 +148,29 @@ public final class WriteCoordinator {
     }
 
     private CompletionStage<Void> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
-        return decide(view, new WriteRequest.Deregistration(lease), deadlineNanos)
+        return applyAsPrimary(view, new WriteRequest.Deregistration(lease), deadlineNanos)
                 .thenCompose(verdict -> {
-                    long generation = verdict.decided().generation();
+                    long generation = verdict.response().generation();
                     if (generation == 0) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return tellRemoval(
+                    return replicateRemoval(
                             view, verdict, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
                 });
     }
 
-    private CompletionStage<Void> tellRemoval(
-            ClusterView view, PrimaryWrite.Verdict verdict, Change.Removal removal, long deadlineNanos) {
-        Map<String, Change> told = removals(view, removal, verdict.decided().removed());
+    private CompletionStage<Void> replicateRemoval(
+            ClusterView view, PrimaryWrite.Result verdict, Change.Removal removal, long deadlineNanos) {
+        Map<String, Change> told = removals(view, removal, verdict.response().removed());
         Map<String, Change> others = new LinkedHashMap<>(told);
-        others.remove(verdict.by().id());
-        return telling.send(view, others, deadlineNanos).thenCompose(answers -> {
-            Set<String> removed = new LinkedHashSet<>(verdict.decided().removed());
+        others.remove(verdict.primary().id());
+        return fanOut.send(view, others, deadlineNanos).thenCompose(answers -> {
+            Set<String> removed = new LinkedHashSet<>(verdict.response().removed());
             answers.values()
                     .forEach(answer -> removed.addAll(answer.outcomes().get(0).removed()));
-            boolean more = removed.size() > verdict.decided().removed().size();
-            return telling.follow(view, more, seen -> removals(seen, removal, removed), told, deadlineNanos)
-                    .thenCompose(done -> counted(view, removal, answers));
+            boolean more = removed.size() > verdict.response().removed().size();
+            return fanOut.follow(view, more, seen -> removals(seen, removal, removed), told, deadlineNanos)
+                    .thenCompose(done -> checkQuorum(view, removal, answers));
         });
     }
 
@@ -182,7 +182,7 @@ public final class WriteCoordinator {
     }
 
     /** Fails if a node has a newer generation, or if no quorum of homes acknowledged the removal. */
-    private static CompletionStage<Void> counted(
+    private static CompletionStage<Void> checkQuorum(
             ClusterView view, Change.Removal removal, Map<String, ApplyResponse> answers) {
         Collection<String> homes = view.homes(removal.id());
         int told = 1;
@@ -202,33 +202,35 @@ public final class WriteCoordinator {
                 : CompletableFuture.failedFuture(new NotReady(
                         "only " + told + " of " + view.homesWanted()
                                 + " homes acknowledged the deregistration; retry it",
-                        Optional.of(AGAIN)));
+                        Optional.of(RETRY_AFTER)));
     }
 
     /** Sets a status override for an instance. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return local.setStatus(id, status, reason, deadlineNanos);
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        return decide(view, new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
-                .thenCompose(verdict -> verdict.decided().record().isEmpty()
+        return applyAsPrimary(view, new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
+                .thenCompose(verdict -> verdict.response().record().isEmpty()
                         ? CompletableFuture.completedFuture(null)
-                        : telling.tell(view, verdict, deadlineNanos).thenAccept(told -> {}));
+                        : fanOut.replicate(view, verdict, deadlineNanos).thenAccept(told -> {}));
     }
 
     private static NotReady joining() {
         return new NotReady(
-                "this node is still joining its cluster; retry later or on another node", Optional.of(UNTIL_SEEN));
+                "this node is still joining its cluster; retry later or on another node",
+                Optional.of(JOINING_RETRY_AFTER));
     }
 
     // ------------------------------------------------------------ first phase
 
-    private CompletionStage<PrimaryWrite.Verdict> decide(ClusterView view, WriteRequest decision, long deadlineNanos) {
-        return PrimaryWrite.decide(homes(view, decision), decision, deadlineNanos, peerTimeout, ticker);
+    private CompletionStage<PrimaryWrite.Result> applyAsPrimary(
+            ClusterView view, WriteRequest decision, long deadlineNanos) {
+        return PrimaryWrite.apply(homes(view, decision), decision, deadlineNanos, peerTimeout, ticker);
     }
 
     /**
@@ -252,25 +254,27 @@ public final class WriteCoordinator {
 
     /** Renews leases on their homes. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return local.heartbeat(leases, deadlineNanos);
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        return renewals.renew(leases, deadlineNanos)
+        return heartbeats
+                .renew(leases, deadlineNanos)
                 .thenApply(votes -> votes.result(leases)
-                        .orElseThrow(() -> new NotReady("no home of the leases could be reached", Optional.of(AGAIN))));
+                        .orElseThrow(() ->
+                                new NotReady("no home of the leases could be reached", Optional.of(RETRY_AFTER))));
     }
 
     /** Flushes the heartbeats that wait for their batch. */
     public void close() {
-        renewals.close();
+        heartbeats.close();
     }
 
     private CompletionStage<HeartbeatVotes> renew(List<LeaseRef> leases, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
         for (LeaseRef lease : leases) {
             for (String home : view.homes(lease.instanceId())) {
@@ -279,7 +283,7 @@ public final class WriteCoordinator {
         }
         HeartbeatVotes votes = new HeartbeatVotes();
         List<CompletionStage<?>> waited = new ArrayList<>();
-        long untilNanos = telling.untilNanos(deadlineNanos);
+        long untilNanos = fanOut.untilNanos(deadlineNanos);
         byHome.forEach((home, renewed) -> peers.get(home, view)
                 .filter(replica -> !replica.isStalled())
                 .ifPresent(replica -> waited.add(replica.renew(renewed, untilNanos)
@@ -297,7 +301,7 @@ public final class WriteCoordinator {
             Optional<Replica> from = peers.get(repair.from(), view);
             Optional<Replica> to = peers.get(repair.to(), view);
             if (from.isPresent() && to.isPresent()) {
-                copying.fetch(
+                transfer.fetch(
                         from.get(),
                         repair.to(),
                         repair.ids(),
@@ -309,13 +313,13 @@ public final class WriteCoordinator {
 
     /** Sends a record that this node has changed in its own store, as a home, to the other homes and tag owners. */
     public CompletionStage<Void> replicate(InstanceSnapshot changed, long deadlineNanos) {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         if (view.isAlone()) {
             return CompletableFuture.completedFuture(null);
         }
         WriteResponse response = new WriteResponse(
-                state.node(), changed.generation(), true, Optional.of(ExpectedCopies.record(changed)), List.of());
-        return telling.tell(view, new PrimaryWrite.Verdict(peers.self(), response), deadlineNanos)
+                ownership.status(), changed.generation(), true, Optional.of(ExpectedCopies.record(changed)), List.of());
+        return fanOut.replicate(view, new PrimaryWrite.Result(peers.self(), response), deadlineNanos)
                 .thenAccept(acks -> {});
     }
 }

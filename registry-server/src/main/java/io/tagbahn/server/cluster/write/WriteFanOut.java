@@ -36,14 +36,14 @@ final class WriteFanOut {
     /** Maximum view changes that one write follows. After that, anti-entropy repairs what is missing. */
     private static final int VIEWS_MAX = 4;
 
-    private final Supplier<ClusterView> present;
+    private final Supplier<ClusterView> latestView;
     private final Replicas peers;
     private final Hints hints;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
 
     WriteFanOut(Supplier<ClusterView> present, Replicas peers, Hints hints, Duration peerTimeout, LongSupplier ticker) {
-        this.present = present;
+        this.latestView = present;
         this.peers = peers;
         this.hints = hints;
         this.peerTimeout = peerTimeout;
@@ -54,13 +54,13 @@ final class WriteFanOut {
      * The combined acknowledgements.
      *
      * @param homes number of homes that have the record
-     * @param better a node that has a newer version, if any
+     * @param newer a node that has a newer version, if any
      * @param newest the highest generation on any node
      */
-    record Told(int homes, Optional<String> better, long newest) {}
+    record Acks(int homes, Optional<String> newer, long newest) {}
 
     /** Returns the change for each node: the record for homes, and their postings for owners. */
-    static Map<String, Change> shares(ClusterView view, Change.RecordCopy record, List<String> removed) {
+    static Map<String, Change> changesByNode(ClusterView view, Change.RecordCopy record, List<String> removed) {
         Map<String, Change> shares = new LinkedHashMap<>();
         for (String home : view.homes(record.id())) {
             shares.put(home, record);
@@ -73,13 +73,14 @@ final class WriteFanOut {
         return shares;
     }
 
-    CompletionStage<Told> tell(ClusterView view, PrimaryWrite.Verdict verdict, long deadlineNanos) {
-        Change.RecordCopy record = verdict.decided().record().orElseThrow();
+    CompletionStage<Acks> replicate(ClusterView view, PrimaryWrite.Result verdict, long deadlineNanos) {
+        Change.RecordCopy record = verdict.response().record().orElseThrow();
         Collection<String> homes = view.homes(record.id());
-        String by = verdict.by().id();
-        Map<String, Change> changes = shares(view, record, verdict.decided().removed());
+        String by = verdict.primary().id();
+        Map<String, Change> changes =
+                changesByNode(view, record, verdict.response().removed());
         changes.remove(by);
-        boolean otherRing = verdict.decided().node().ring() != view.hash();
+        boolean otherRing = verdict.response().node().ring() != view.hash();
         if (otherRing) {
             changes.putAll(postings(view, record, Set.of(by)));
         }
@@ -88,15 +89,16 @@ final class WriteFanOut {
         return send(view, changes, deadlineNanos).thenCompose(answers -> {
             Set<String> others = new LinkedHashSet<>();
             // The primary may not have known the old record, so collect the removed entries from all homes.
-            Set<String> removed = new LinkedHashSet<>(verdict.decided().removed());
+            Set<String> removed = new LinkedHashSet<>(verdict.response().removed());
             answers.forEach((node, answer) -> {
                 if (homes.contains(node) && !node.equals(by) && answer.node().ring() != view.hash()) {
                     others.add(node); // it posted the record by a different ring
                 }
                 removed.addAll(answer.outcomes().get(0).removed());
             });
-            Function<ClusterView, Map<String, Change>> sharesBy = seen -> shares(seen, record, List.copyOf(removed));
-            boolean more = removed.size() > verdict.decided().removed().size();
+            Function<ClusterView, Map<String, Change>> sharesBy =
+                    seen -> changesByNode(seen, record, List.copyOf(removed));
+            boolean more = removed.size() > verdict.response().removed().size();
             return sendIfAny(view, postings(view, record, others), deadlineNanos)
                     .thenCompose(done -> follow(view, more, sharesBy, known, deadlineNanos))
                     .thenApply(done -> count(homes, by, record.generation(), answers));
@@ -130,7 +132,7 @@ final class WriteFanOut {
             Map<String, Change> told,
             long deadlineNanos,
             int left) {
-        ClusterView now = present.get();
+        ClusterView now = latestView.get();
         return now == seen || left == 0
                 ? CompletableFuture.completedFuture(null)
                 : catchUp(now, changesBy, told, deadlineNanos, left - 1);
@@ -169,10 +171,10 @@ final class WriteFanOut {
 
     private static Change.PostedCopy posted(Change.RecordCopy record, List<String> entries) {
         return new Change.PostedCopy(
-                record.instance(), entries, record.generation(), record.word(), record.origin(), record.verdict());
+                record.instance(), entries, record.generation(), record.override(), record.origin(), record.verdict());
     }
 
-    private static Told count(
+    private static Acks count(
             Collection<String> homes, String by, long generation, Map<String, ApplyResponse> answers) {
         int copies = 1;
         long newest = generation;
@@ -192,7 +194,7 @@ final class WriteFanOut {
                 case REFUSED -> {}
             }
         }
-        return new Told(copies, better, newest);
+        return new Acks(copies, better, newest);
     }
 
     /** Returns the deadline for one call to another node. */

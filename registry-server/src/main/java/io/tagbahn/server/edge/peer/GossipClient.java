@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class GossipClient implements Streams, SeedLookup {
 
     /** Maximum number of rejecting nodes that are named in the log. */
-    private static final int REFUSALS_MAX = 256;
+    private static final int REJECTIONS_MAX = 256;
 
     private static final Duration SEED_TIMEOUT = Duration.ofSeconds(2);
 
@@ -54,9 +54,9 @@ public final class GossipClient implements Streams, SeedLookup {
     private final HostPort self;
     private final RandomGenerator random;
     private final Optional<TlsProvider> tls;
-    private final TlsProvider seeking;
+    private final TlsProvider seedTls;
     private final boolean encryptsFirst;
-    private volatile Consumer<Unauthorized> refused = why -> {};
+    private volatile Consumer<Unauthorized> rejectionListener = why -> {};
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
     /**
@@ -78,14 +78,14 @@ public final class GossipClient implements Streams, SeedLookup {
         this.cluster = cluster;
         this.self = self;
         this.tls = tls;
-        this.seeking = seeking;
+        this.seedTls = seeking;
         this.encryptsFirst = encryptsFirst;
         this.random = random;
     }
 
     /** Sets the listener that runs each time a seed or a member rejects this node. */
-    public void onRefusal(Consumer<Unauthorized> listener) {
-        refused = listener;
+    public void onRejection(Consumer<Unauthorized> listener) {
+        rejectionListener = listener;
     }
 
     @Override
@@ -140,12 +140,12 @@ public final class GossipClient implements Streams, SeedLookup {
     private CompletionStage<HostPort> askSeed(HostPort seed, boolean encrypted) {
         return call(
                 seed,
-                encrypted ? Optional.of(seeking) : Optional.empty(),
+                encrypted ? Optional.of(seedTls) : Optional.empty(),
                 "memberAddress",
                 new Gossip.memberAddress_args()
                         .setCluster(cluster)
                         .setEncrypted(tls.isPresent())
-                        .setVersion(ProtocolVersion.PRESENT),
+                        .setVersion(ProtocolVersion.CURRENT),
                 Gossip.memberAddress_result::new,
                 result -> HostPort.parse(result.getSuccess()),
                 SEED_TIMEOUT);
@@ -171,7 +171,7 @@ public final class GossipClient implements Streams, SeedLookup {
             log.warn("seed {}: {}", seed, String.valueOf(cause.getMessage()));
         }
         if (cause instanceof Unauthorized) {
-            refused.accept(new Unauthorized("seed " + seed + " rejected this node: " + cause.getMessage()));
+            rejectionListener.accept(new Unauthorized("seed " + seed + " rejected this node: " + cause.getMessage()));
         }
     }
 
@@ -180,10 +180,11 @@ public final class GossipClient implements Streams, SeedLookup {
         if (error == null) {
             silent.remove(member);
         } else if (Futures.cause(error) instanceof Unauthorized why) {
-            if (silent.size() < REFUSALS_MAX && silent.add(member)) {
+            if (silent.size() < REJECTIONS_MAX && silent.add(member)) {
                 log.warn("the node at {} rejected this node: {}", member, why.getMessage());
             }
-            refused.accept(new Unauthorized("the node at " + member + " rejected this node: " + why.getMessage()));
+            rejectionListener.accept(
+                    new Unauthorized("the node at " + member + " rejected this node: " + why.getMessage()));
         }
     }
 

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 record PeerCaller(String cluster, String node) {
 
-    static final int FORM = ProtocolVersion.PRESENT;
+    static final int VERSION = ProtocolVersion.CURRENT;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** @param span of the call; null if it is not traced */
     Caller toWire(long ring, long deadlineNanos, long nowNanos, @Nullable Span span) {
         Caller caller =
-                new Caller(cluster, node, ring, FORM, Math.max(0, (deadlineNanos - nowNanos) / NANOS_PER_MILLI));
+                new Caller(cluster, node, ring, VERSION, Math.max(0, (deadlineNanos - nowNanos) / NANOS_PER_MILLI));
         if (span != null) {
             caller.setTraceParent(span.traceParent());
         }
@@ -47,8 +47,8 @@ record PeerCaller(String cluster, String node) {
                 && !proved.get().equals(caller.getNode())) {
             throw new Unauthorized("node " + caller.getNode() + " called with the certificate of " + proved.get());
         }
-        if (caller.getForm() != FORM) {
-            throw VersionCheck.refusal(caller.getForm());
+        if (caller.getForm() != VERSION) {
+            throw VersionCheck.mismatch(caller.getForm());
         }
     }
 

@@ -69,7 +69,7 @@ public final class PeerClient implements RemoteReplica {
     private final LongSupplier ring;
     private final LongSupplier ticker;
     private final long timeoutNanos;
-    private final StallDetector silence = new StallDetector();
+    private final StallDetector stallDetector = new StallDetector();
     private final Runnable lost;
     private final AtomicLong lostNanos = new AtomicLong();
     private final FeatureClient features;
@@ -111,7 +111,7 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public boolean isStalled() {
-        return silence.isConfirmed();
+        return stallDetector.isConfirmed();
     }
 
     @Override
@@ -125,7 +125,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<WriteResponse> decide(WriteRequest decision, long deadlineNanos) {
+    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
         return call(
                 "decide",
                 deadlineNanos,
@@ -287,9 +287,9 @@ public final class PeerClient implements RemoteReplica {
         Span current = Span.current();
         Span asking = current == null ? null : current.asking(method, id);
         A sent = arguments.apply(caller.toWire(ring.getAsLong(), deadlineNanos, nowNanos, asking));
-        StallDetector.Sent then = silence.sent(lateReplies());
+        StallDetector.Sent then = stallDetector.sent(lateReplies());
         CompletionStage<V> answer = client.call(method, sent, newResult, left).handle((result, error) -> {
-            note(error, then, left.toNanos(), deadlineNanos);
+            recordOutcome(error, then, left.toNanos(), deadlineNanos);
             if (error != null) {
                 throw new CompletionException(Futures.cause(error));
             }
@@ -308,15 +308,16 @@ public final class PeerClient implements RemoteReplica {
         return Span.carried(answer.whenComplete((done, error) -> asking.end(error)));
     }
 
-    private void note(@Nullable Throwable error, StallDetector.Sent then, long allowedNanos, long deadlineNanos) {
+    private void recordOutcome(
+            @Nullable Throwable error, StallDetector.Sent then, long allowedNanos, long deadlineNanos) {
         Throwable cause = error == null ? null : Futures.cause(error);
         if (cause == null || cause instanceof RegistryFault) {
-            silence.heard();
+            stallDetector.responded();
         } else if (cause instanceof OutcomeUnknown || cause instanceof Unreachable) {
             long nowNanos = ticker.getAsLong();
             if (deadlineNanos - nowNanos > 0) {
                 lost(nowNanos);
-            } else if (allowedNanos >= timeoutNanos / SHORT && silence.unanswered(then, lateReplies())) {
+            } else if (allowedNanos >= timeoutNanos / SHORT && stallDetector.timedOut(then, lateReplies())) {
                 hello(nowNanos + timeoutNanos);
             }
         }

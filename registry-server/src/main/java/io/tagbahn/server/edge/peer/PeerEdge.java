@@ -99,7 +99,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> {
                     WriteRequest request = WirePeer.fromWire(arguments.getDecision());
                     return local.replica()
-                            .decide(request, deadline)
+                            .applyAsPrimary(request, deadline)
                             .thenApply(response -> WirePeer.toWire(response, request, arguments.isBrief()));
                 });
         method(

@@ -13,38 +13,38 @@ import org.slf4j.LoggerFactory;
 /** Rejects nodes with another {@linkplain ProtocolVersion protocol version}, and logs that at most once a minute. */
 final class VersionCheck {
 
-    private static final long SAID_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final Logger log = LoggerFactory.getLogger(VersionCheck.class);
 
     private final LongSupplier ticker;
-    private final AtomicLong saidAtNanos;
+    private final AtomicLong loggedAtNanos;
 
     VersionCheck(LongSupplier ticker) {
         this.ticker = ticker;
-        this.saidAtNanos = new AtomicLong(ticker.getAsLong() - SAID_EVERY_NANOS);
+        this.loggedAtNanos = new AtomicLong(ticker.getAsLong() - LOG_INTERVAL_NANOS);
     }
 
     /** @throws Unauthorized if the version differs from this node's */
     void check(int version, SocketAddress from) {
-        if (version == ProtocolVersion.PRESENT) {
+        if (version == ProtocolVersion.CURRENT) {
             return;
         }
         long nowNanos = ticker.getAsLong();
-        long saidNanos = saidAtNanos.get();
-        if (nowNanos - saidNanos >= SAID_EVERY_NANOS && saidAtNanos.compareAndSet(saidNanos, nowNanos)) {
+        long saidNanos = loggedAtNanos.get();
+        if (nowNanos - saidNanos >= LOG_INTERVAL_NANOS && loggedAtNanos.compareAndSet(saidNanos, nowNanos)) {
             log.warn(
                     "rejected the node at {}: it uses cluster protocol version {}, and this node uses version {}",
                     from,
                     version,
-                    ProtocolVersion.PRESENT);
+                    ProtocolVersion.CURRENT);
         }
-        throw refusal(version);
+        throw mismatch(version);
     }
 
-    static Unauthorized refusal(int version) {
+    static Unauthorized mismatch(int version) {
         return new Unauthorized(
-                "this cluster uses protocol version " + ProtocolVersion.PRESENT + " and the caller uses version "
+                "this cluster uses protocol version " + ProtocolVersion.CURRENT + " and the caller uses version "
                         + version + "; they cannot share a cluster, so a rolling upgrade between them is not possible");
     }
 }

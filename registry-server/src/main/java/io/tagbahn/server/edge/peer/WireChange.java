@@ -30,8 +30,9 @@ public final class WireChange {
             return io.tagbahn.thrift.peer.Change.record(record(copy));
         } else if (change instanceof Change.PostedCopy copy) {
             PostedCopy wire = new PostedCopy(WireInstance.toWire(copy.instance()), copy.entries(), copy.generation());
-            return io.tagbahn.thrift.peer.Change.posted(
-                    wire.setWord(word(copy.word())).setOrigin(copy.origin()).setVerdict(verdict(copy.verdict())));
+            return io.tagbahn.thrift.peer.Change.posted(wire.setWord(override(copy.override()))
+                    .setOrigin(copy.origin())
+                    .setVerdict(verdict(copy.verdict())));
         } else if (change instanceof Change.Removal removal) {
             Removal wire = new Removal(removal.id().value(), removal.generation());
             if (removal.ended()) {
@@ -67,7 +68,7 @@ public final class WireChange {
                     WireInstance.fromWire(copy.getInstance()),
                     copy.getEntries(),
                     positive("generation", copy.getGeneration()),
-                    word(copy.getWord()),
+                    override(copy.getWord()),
                     copy.getOrigin(),
                     verdict(copy.getVerdict()));
         } else if (wire.isSetRemoval()) {
@@ -88,7 +89,7 @@ public final class WireChange {
                 copy.generation(),
                 copy.leaseMillis(),
                 copy.leftMillis());
-        return wire.setWord(word(copy.word())).setOrigin(copy.origin()).setVerdict(verdict(copy.verdict()));
+        return wire.setWord(override(copy.override())).setOrigin(copy.origin()).setVerdict(verdict(copy.verdict()));
     }
 
     static Change.RecordCopy record(RecordCopy wire) {
@@ -98,7 +99,7 @@ public final class WireChange {
                 positive("generation", wire.getGeneration()),
                 Math.toIntExact(positive("leaseMillis", wire.getLeaseMillis())),
                 wire.getLeftMillis(),
-                word(wire.getWord()),
+                override(wire.getWord()),
                 wire.getOrigin(),
                 verdict(wire.getVerdict()));
     }
@@ -110,13 +111,13 @@ public final class WireChange {
         return value;
     }
 
-    private static io.tagbahn.thrift.peer.@Nullable Word word(StatusOverride word) {
+    private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride word) {
         return word.version() == 0
                 ? null
                 : new io.tagbahn.thrift.peer.Word(WireInstance.toWire(word.status()), word.reason(), word.version());
     }
 
-    private static StatusOverride word(io.tagbahn.thrift.peer.@Nullable Word wire) {
+    private static StatusOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {
         return wire == null
                 ? StatusOverride.NONE
                 : new StatusOverride(

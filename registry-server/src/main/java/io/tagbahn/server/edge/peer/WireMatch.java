@@ -50,7 +50,7 @@ final class WireMatch {
                     match.distance(),
                     match.explanation(),
                     places,
-                    found.whole()));
+                    found.complete()));
         }
         return new io.tagbahn.thrift.peer.Matched(
                 WirePeer.toWire(matched.node()),

@@ -39,7 +39,8 @@ public final class WirePeer {
     private WirePeer() {}
 
     public static io.tagbahn.thrift.peer.NodeView toWire(ReplicaStatus node) {
-        return new io.tagbahn.thrift.peer.NodeView(node.ring(), node.filled(), node.holding(), node.whole());
+        return new io.tagbahn.thrift.peer.NodeView(
+                node.ring(), node.bootstrapped(), node.selfPreserving(), node.completeRings());
     }
 
     public static ReplicaStatus fromWire(io.tagbahn.thrift.peer.NodeView wire) {
@@ -183,7 +184,7 @@ public final class WirePeer {
         List<List<Integer>> places = new ArrayList<>(looked.found().size());
         List<Integer> unfilled = new ArrayList<>();
         for (LookupResponse.Found<P> found : looked.found()) {
-            if (!found.whole()) {
+            if (!found.complete()) {
                 unfilled.add(places.size());
             }
             List<Integer> of = new ArrayList<>(found.peers().size());
@@ -263,8 +264,8 @@ public final class WirePeer {
 
     public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {
         List<io.tagbahn.thrift.peer.Holding> holdings =
-                new ArrayList<>(compared.holdings().size());
-        for (InstanceDigest holding : compared.holdings()) {
+                new ArrayList<>(compared.digests().size());
+        for (InstanceDigest holding : compared.digests()) {
             holdings.add(new io.tagbahn.thrift.peer.Holding(
                     holding.id().value(),
                     holding.generation(),

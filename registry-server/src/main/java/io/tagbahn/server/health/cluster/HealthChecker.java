@@ -49,14 +49,14 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private static final Duration WRITE_DEADLINE = Duration.ofSeconds(5);
 
     /** Minimum time between two warnings about a mass failure, which withholds a verdict after every probe. */
-    private static final Duration WAVE_WARNING = Duration.ofMinutes(1);
+    private static final Duration MASS_FAILURE_WARNING = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(HealthChecker.class);
 
     private final HealthChecks checks;
     private final Prober prober;
-    private final LocalStore replica;
-    private final Ownership state;
+    private final LocalStore local;
+    private final Ownership ownership;
     private final PeerLookup<HealthPeer> peers;
     private final WriteCoordinator coordinator;
     private final Duration peerTimeout;
@@ -65,7 +65,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     private @Nullable ClusterView seen;
     private long seenVersion = -1;
-    private long warnedOfHeld;
+    private long warnedOfWithheld;
     private long warnedNanos;
     private volatile boolean closed;
 
@@ -82,8 +82,8 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             LongSupplier ticker) {
         this.checks = checks;
         this.prober = prober;
-        this.replica = replica;
-        this.state = state;
+        this.local = replica;
+        this.ownership = state;
         this.peers = peers;
         this.coordinator = coordinator;
         this.peerTimeout = peerTimeout;
@@ -96,7 +96,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         timer.after(TICK, this::tick);
     }
 
-    public HealthStats figures() {
+    public HealthStats stats() {
         synchronized (checks) {
             return checks.figures();
         }
@@ -116,10 +116,10 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         if (closed) {
             return;
         }
-        warnOfWave();
-        ClusterView view = state.view();
+        warnOfMassFailure();
+        ClusterView view = ownership.view();
         long known = view == seen ? seenVersion : -1;
-        replica.write(ticker.getAsLong() + WRITE_DEADLINE.toNanos(), (store, now) -> {
+        local.write(ticker.getAsLong() + WRITE_DEADLINE.toNanos(), (store, now) -> {
                     long version = store.checkedVersion();
                     return version == known
                             ? Optional.<Listed>empty()
@@ -128,7 +128,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                 .whenComplete((listed, error) -> {
                     // If the store is too busy, the current checks continue until the next refresh.
                     if (error == null && listed.isPresent()) {
-                        take(view, listed.get());
+                        updateSubjects(view, listed.get());
                     }
                     if (!closed) {
                         timer.after(SYNC, this::sync);
@@ -136,20 +136,21 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                 });
     }
 
-    private void warnOfWave() {
-        long held = figures().heldByWave();
+    private void warnOfMassFailure() {
+        long held = stats().heldByWave();
         long nowNanos = ticker.getAsLong();
-        if (held > warnedOfHeld && (warnedOfHeld == 0 || nowNanos - warnedNanos >= WAVE_WARNING.toNanos())) {
+        if (held > warnedOfWithheld
+                && (warnedOfWithheld == 0 || nowNanos - warnedNanos >= MASS_FAILURE_WARNING.toNanos())) {
             log.warn(
                     "{} health verdicts withheld: so many instances fail at once that this node's "
                             + "network may be at fault, and no other home can confirm",
-                    held - warnedOfHeld);
-            warnedOfHeld = held;
+                    held - warnedOfWithheld);
+            warnedOfWithheld = held;
             warnedNanos = nowNanos;
         }
     }
 
-    private void take(ClusterView view, Listed listed) {
+    private void updateSubjects(ClusterView view, Listed listed) {
         List<HealthChecks.Subject> own = new ArrayList<>();
         for (CheckedInstance each : listed.instances()) {
             if (view.isFirstHome(each.instance().id())) {
@@ -171,7 +172,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             // Refresh again until no unchecked instance is still marked as failing.
             seenVersion = effects.isEmpty() ? listed.version() : -1;
         }
-        carryOut(effects);
+        execute(effects);
     }
 
     // ------------------------------------------------------------ executing effects
@@ -184,11 +185,11 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         synchronized (checks) {
             effects = checks.tick(ticker.getAsLong());
         }
-        carryOut(effects);
+        execute(effects);
         timer.after(TICK, this::tick);
     }
 
-    private void carryOut(List<HealthEffect> effects) {
+    private void execute(List<HealthEffect> effects) {
         for (HealthEffect effect : effects) {
             if (effect instanceof HealthEffect.Probe probe) {
                 prober.probe(probe.instance()).thenAccept(finding -> found(probe, finding));
@@ -205,12 +206,12 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         synchronized (checks) {
             effects = checks.found(probe, finding, ticker.getAsLong());
         }
-        carryOut(effects);
+        execute(effects);
     }
 
     private void ask(HealthEffect.Ask ask) {
         InstanceId id = ask.instance().id();
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         List<HealthPeer> others = new ArrayList<>();
         for (String home : view.homes(id)) {
             if (!home.equals(view.self())) {
@@ -227,7 +228,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             synchronized (checks) {
                 effects = checks.confirmed(ask, outcomes, ticker.getAsLong());
             }
-            carryOut(effects);
+            execute(effects);
         });
     }
 
@@ -260,18 +261,16 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private void declare(HealthEffect.Declare declare) {
         Instance instance = declare.instance();
         long deadlineNanos = ticker.getAsLong() + WRITE_DEADLINE.toNanos();
-        replica.write(
-                        deadlineNanos,
-                        (store, now) -> store.setVerdict(instance, declare.failing(), declare.reason(), now))
+        local.write(deadlineNanos, (store, now) -> store.setVerdict(instance, declare.failing(), declare.reason(), now))
                 .whenComplete((held, error) -> {
                     // If the verdict could not be stored, the next probe produces it again.
                     if (error == null && held.isPresent()) {
-                        kept(declare, held.get(), deadlineNanos);
+                        onStored(declare, held.get(), deadlineNanos);
                     }
                 });
     }
 
-    private void kept(HealthEffect.Declare declare, InstanceSnapshot held, long deadlineNanos) {
+    private void onStored(HealthEffect.Declare declare, InstanceSnapshot held, long deadlineNanos) {
         if (declare.failing()) {
             log.info("instance {} is failing its health check: {}", held.id(), declare.reason());
         } else {
@@ -291,13 +290,13 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     @Override
     public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
-        return once(id, deadlineNanos)
-                .thenApply(result -> new CheckResponse(state.node(), result.outcome(), result.reason()));
+        return probeOnce(id, deadlineNanos)
+                .thenApply(result -> new CheckResponse(ownership.status(), result.outcome(), result.reason()));
     }
 
     /** Probes an instance once. The result is unknown if this node has no record of it. */
-    private CompletionStage<ProbeResult> once(InstanceId id, long deadlineNanos) {
-        return replica.write(
+    private CompletionStage<ProbeResult> probeOnce(InstanceId id, long deadlineNanos) {
+        return local.write(
                         deadlineNanos,
                         (store, now) -> store.snapshot(id, now)
                                 .filter(InstanceSnapshot::home)

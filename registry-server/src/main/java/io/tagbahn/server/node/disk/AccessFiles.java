@@ -105,7 +105,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     }
 
     @Override
-    public synchronized CompletionStage<Void> keep(List<Token> tokens) {
+    public synchronized CompletionStage<Void> save(List<Token> tokens) {
         latest = tokens;
         CompletableFuture<Void> waiting = next;
         if (waiting == null) {

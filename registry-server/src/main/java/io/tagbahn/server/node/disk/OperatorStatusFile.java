@@ -105,7 +105,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     }
 
     @Override
-    public synchronized CompletionStage<Void> keep(List<OperatorStatus> overrides) {
+    public synchronized CompletionStage<Void> save(List<OperatorStatus> overrides) {
         latest = overrides;
         CompletableFuture<Void> waiting = next;
         if (waiting == null) {

@@ -49,10 +49,10 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     static final int PART_BYTES = 1 << 20;
 
     /** Initial retry delay until the first synchronization. It doubles up to {@link #RETRY}. */
-    private static final Duration UNTIL_KNOWN = Duration.ofMillis(50);
+    private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
 
     /** Peers per round, so that the cost does not grow with the cluster. */
-    private static final int ASKED_MAX = 3;
+    private static final int PEERS_PER_ROUND = 3;
 
     private static final Duration RETRY = Duration.ofMillis(500);
     /** Time limit for fetching all parts of a document. */
@@ -60,8 +60,8 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyReplicator.class);
 
-    private final OntologyRepository shelf;
-    private final Ownership state;
+    private final OntologyRepository repository;
+    private final Ownership ownership;
     private final PeerLookup<OntologyPeer> peers;
     private final Duration interval;
     private final Duration peerTimeout;
@@ -70,15 +70,15 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     private final RandomGenerator random;
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
 
-    private volatile boolean compared;
+    private volatile boolean synced;
     /** Used by one round at a time. */
-    private volatile Duration untilKnown = UNTIL_KNOWN;
+    private volatile Duration untilSynced = UNTIL_SYNCED;
 
     private volatile boolean closed;
     /** Caches the last requested document, because its parts are requested in sequence. */
-    private final AtomicReference<@Nullable Kept> last = new AtomicReference<>();
+    private final AtomicReference<@Nullable Cached> last = new AtomicReference<>();
 
-    private record Kept(OntologyHead head, CompletableFuture<byte[]> document) {}
+    private record Cached(OntologyHead head, CompletableFuture<byte[]> document) {}
 
     public OntologyReplicator(
             OntologyRepository shelf,
@@ -88,8 +88,8 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.shelf = shelf;
-        this.state = state;
+        this.repository = shelf;
+        this.ownership = state;
         this.peers = peers;
         this.interval = config.repairInterval();
         this.peerTimeout = config.peerTimeout();
@@ -104,16 +104,16 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Returns true once this node has loaded its own documents and synchronized with an older node, or is alone. */
     public boolean isReady() {
-        return shelf.isLoaded() && (compared || state.view().isAlone());
+        return repository.isLoaded() && (synced || ownership.view().isAlone());
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
     public OntologyRepository repository() {
-        return shelf;
+        return repository;
     }
 
     private Optional<OntologyPeer> peer(String node) {
-        return peers.get(node, state.view());
+        return peers.get(node, ownership.view());
     }
 
     // ------------------------------------------------------------ changes
@@ -124,13 +124,13 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
      * @param admission runs before anything changes, and may throw to abort the change
      * @return the nodes that do not have the change yet
      */
-    public CompletionStage<List<String>> spread(
+    public CompletionStage<List<String>> replicate(
             OntologyHead head, byte[] document, Runnable admission, long deadlineNanos) {
-        return shelf.take(head, document, admission).thenCompose(taken -> tell(head, deadlineNanos));
+        return repository.take(head, document, admission).thenCompose(taken -> broadcast(head, deadlineNanos));
     }
 
-    private CompletionStage<List<String>> tell(OntologyHead head, long deadlineNanos) {
-        ClusterView view = state.view();
+    private CompletionStage<List<String>> broadcast(OntologyHead head, long deadlineNanos) {
+        ClusterView view = ownership.view();
         return Broadcast.send(
                 view,
                 peers,
@@ -144,18 +144,18 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Fetches a change from another node and activates it. Returns true once it or a newer one is active. */
     private CompletionStage<Boolean> fetch(String from, OntologyHead head, long deadlineNanos) {
-        if (!shelf.isLoaded()) {
+        if (!repository.isLoaded()) {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(RETRY)));
         }
-        if (shelf.present().has(head)) {
+        if (repository.present().has(head)) {
             // It may be accepted but not active yet. Queue behind it, since documents are processed in order.
-            return shelf.submit(() -> true);
+            return repository.submit(() -> true);
         }
-        if (head.bytes() > shelf.terms().document().bytesMax()) {
+        if (head.bytes() > repository.terms().document().bytesMax()) {
             return CompletableFuture.failedFuture(new InvalidArgument(
                     "document",
-                    "must be at most " + shelf.terms().document().bytesMax() + " bytes, got " + head.bytes()));
+                    "must be at most " + repository.terms().document().bytesMax() + " bytes, got " + head.bytes()));
         }
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
         CompletionStage<Boolean> under = fetching.putIfAbsent(head, fresh);
@@ -165,7 +165,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         CompletionStage<byte[]> document = head.isRemoved()
                 ? CompletableFuture.completedFuture(new byte[0])
                 : part(from, head, new byte[head.bytes()], 0, deadlineNanos);
-        document.thenCompose(bytes -> shelf.take(head, bytes)).whenComplete((taken, error) -> {
+        document.thenCompose(bytes -> repository.take(head, bytes)).whenComplete((taken, error) -> {
             fetching.remove(head);
             if (error == null) {
                 fresh.complete(true);
@@ -200,12 +200,12 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Reads the document of a local head. */
     private CompletionStage<byte[]> bytes(OntologyHead head) {
-        Kept kept = last.get();
+        Cached kept = last.get();
         if (kept != null && kept.head().equals(head) && !kept.document().isCompletedExceptionally()) {
             return kept.document();
         }
-        CompletableFuture<byte[]> read = shelf.document(head).toCompletableFuture();
-        Kept fresh = new Kept(head, read);
+        CompletableFuture<byte[]> read = repository.document(head).toCompletableFuture();
+        Cached fresh = new Cached(head, read);
         last.set(fresh);
         timer.after(FETCH, () -> last.compareAndSet(fresh, null));
         return read;
@@ -218,9 +218,9 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             return;
         }
         List<String> others = someOthers();
-        if (others.isEmpty() || !shelf.isLoaded()) {
+        if (others.isEmpty() || !repository.isLoaded()) {
             // A node that was alone has the full set, also once others join it.
-            compared |= shelf.isLoaded();
+            synced |= repository.isLoaded();
             timer.after(next(), this::round);
             return;
         }
@@ -238,16 +238,16 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             synchronized (answered) {
                 any = !answered.isEmpty();
             }
-            compared |= any;
-            Duration twice = untilKnown.multipliedBy(2);
-            untilKnown = twice.compareTo(RETRY) < 0 ? twice : RETRY;
-            timer.after(any || !compared ? next() : RETRY, this::round);
+            synced |= any;
+            Duration twice = untilSynced.multipliedBy(2);
+            untilSynced = twice.compareTo(RETRY) < 0 ? twice : RETRY;
+            timer.after(any || !synced ? next() : RETRY, this::round);
         });
     }
 
     /** Picks random peers. Until the first synchronization, it prefers nodes that are not joining themselves. */
     private List<String> someOthers() {
-        ClusterView view = state.view();
+        ClusterView view = ownership.view();
         List<String> others = new ArrayList<>();
         List<String> before = new ArrayList<>();
         for (ClusterMember member : view.reachable().values()) {
@@ -258,18 +258,18 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                 }
             }
         }
-        List<String> from = compared || before.isEmpty() ? others : before;
+        List<String> from = synced || before.isEmpty() ? others : before;
         Collections.sort(from); // so that the choice depends on the random source only
         List<String> some = new ArrayList<>();
-        while (some.size() < ASKED_MAX && !from.isEmpty()) {
+        while (some.size() < PEERS_PER_ROUND && !from.isEmpty()) {
             some.add(from.remove(random.nextInt(from.size())));
         }
         return some;
     }
 
     private Duration next() {
-        if (!compared) {
-            return untilKnown;
+        if (!synced) {
+            return untilSynced;
         }
         // Jitter, so that nodes started together do not compare together.
         return Duration.ofNanos(interval.toNanos() / 2 + random.nextLong(interval.toNanos()));
@@ -277,7 +277,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Fetches the documents for which another node has a newer version. */
     private CompletionStage<Void> compare(String node) {
-        OntologySet set = shelf.present();
+        OntologySet set = repository.present();
         Optional<OntologyPeer> peer = peer(node);
         if (peer.isEmpty()) {
             return CompletableFuture.failedFuture(
@@ -313,15 +313,15 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     @Override
     public CompletionStage<OntologyHeads> ontologies(String digest, long deadlineNanos) {
-        if (!shelf.isLoaded()) {
+        if (!repository.isLoaded()) {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
-        OntologySet set = shelf.present();
+        OntologySet set = repository.present();
         List<OntologyHead> heads = set.digest().equals(digest)
                 ? List.of()
                 : List.copyOf(set.heads().values());
-        return CompletableFuture.completedFuture(new OntologyHeads(state.node(), set.digest(), heads));
+        return CompletableFuture.completedFuture(new OntologyHeads(ownership.status(), set.digest(), heads));
     }
 
     @Override

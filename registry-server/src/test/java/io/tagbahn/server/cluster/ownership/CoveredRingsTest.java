@@ -41,64 +41,67 @@ class CoveredRingsTest {
     @Test
     void ringThatGrewIsHeldWhole() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.readRing()), "a", "b");
+        ClusterView two = view(List.of(one.currentRing()), "a", "b");
 
-        CoveredRings whole = CoveredRings.NONE.filledFor(one).seenBy(one, two, two.writeRings());
+        CoveredRings whole = CoveredRings.NONE.afterTransfer(one).afterViewChange(one, two, two.writeRings());
 
-        assertThat(whole.rings()).containsExactlyInAnyOrder(one.readRing(), two.readRing());
+        assertThat(whole.rings()).containsExactlyInAnyOrder(one.currentRing(), two.currentRing());
     }
 
     /** Who has joined since tells nobody what it would own by the ring from before. */
     @Test
     void ringFromBeforeTheLastJoinSaysNothingOfOneWithoutThoseThatCameBetween() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.readRing()), "a", "b");
-        ClusterView three = view(List.of(one.readRing(), two.readRing()), "a", "b", "c");
-        ClusterView without = view(List.of(one.readRing(), two.readRing(), three.readRing()), "a", "c");
+        ClusterView two = view(List.of(one.currentRing()), "a", "b");
+        ClusterView three = view(List.of(one.currentRing(), two.currentRing()), "a", "b", "c");
+        ClusterView without = view(List.of(one.currentRing(), two.currentRing(), three.currentRing()), "a", "c");
 
         CoveredRings whole = CoveredRings.NONE
-                .filledFor(one)
-                .seenBy(one, two, two.writeRings())
-                .seenBy(two, three, three.writeRings())
-                .seenBy(three, without, without.writeRings());
+                .afterTransfer(one)
+                .afterViewChange(one, two, two.writeRings())
+                .afterViewChange(two, three, three.writeRings())
+                .afterViewChange(three, without, without.writeRings());
 
-        assertThat(whole.rings()).contains(three.readRing()).doesNotContain(one.readRing(), without.readRing());
+        assertThat(whole.rings())
+                .contains(three.currentRing())
+                .doesNotContain(one.currentRing(), without.currentRing());
     }
 
     @Test
     void ringThatShrankIsHeldWholeOnlyOnceTheNodeIsFilledForIt() {
         ClusterView three = view(List.of(), "a", "b", "c");
-        ClusterView two = view(List.of(three.readRing()), "a", "b");
+        ClusterView two = view(List.of(three.currentRing()), "a", "b");
 
-        CoveredRings whole = CoveredRings.NONE.filledFor(three).seenBy(three, two, two.writeRings());
+        CoveredRings whole = CoveredRings.NONE.afterTransfer(three).afterViewChange(three, two, two.writeRings());
 
-        assertThat(whole.rings()).containsExactly(three.readRing());
-        assertThat(whole.filledFor(two).rings()).contains(two.readRing());
+        assertThat(whole.rings()).containsExactly(three.currentRing());
+        assertThat(whole.afterTransfer(two).rings()).contains(two.currentRing());
     }
 
     /** It was given nothing for the small ring, of which it was no member. */
     @Test
     void nodeThatHasJoinedHoldsNothingMoreWholeWhenAnotherGoes() {
         ClusterView alone = ClusterView.of("a", List.of(member("b")), REPLICAS, List.of(), List.of());
-        Ring before = alone.readRing();
+        Ring before = alone.currentRing();
         ClusterView three = view(List.of(before), "a", "b", "c");
-        ClusterView two = view(List.of(before, three.readRing()), "a", "b");
+        ClusterView two = view(List.of(before, three.currentRing()), "a", "b");
 
-        CoveredRings whole = new CoveredRings(List.of(three.readRing(), before)).seenBy(three, two, two.writeRings());
+        CoveredRings whole =
+                new CoveredRings(List.of(three.currentRing(), before)).afterViewChange(three, two, two.writeRings());
 
-        assertThat(whole.rings()).contains(three.readRing()).doesNotContain(two.readRing());
+        assertThat(whole.rings()).contains(three.currentRing()).doesNotContain(two.currentRing());
     }
 
     @Test
     void ringFromBeforeIsHeldWholeNoLongerThanOthersCertainlyActOnIt() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.readRing()), "a", "b");
+        ClusterView two = view(List.of(one.currentRing()), "a", "b");
 
         CoveredRings whole = CoveredRings.NONE
-                .filledFor(one)
-                .seenBy(one, two, two.writeRings())
-                .seenBy(two, two, Set.of(two.readRing()));
+                .afterTransfer(one)
+                .afterViewChange(one, two, two.writeRings())
+                .afterViewChange(two, two, Set.of(two.currentRing()));
 
-        assertThat(whole.rings()).containsExactly(two.readRing());
+        assertThat(whole.rings()).containsExactly(two.currentRing());
     }
 }

@@ -81,10 +81,10 @@ class DroppedCopiesTest {
                         .lookup(tags(), cluster.deadline())
                         .toCompletableFuture())
                 .found();
-        boolean whole = found.stream().allMatch(LookupResponse.Found::whole);
-        assertThat(found.stream().anyMatch(LookupResponse.Found::whole)).isEqualTo(whole);
+        boolean whole = found.stream().allMatch(LookupResponse.Found::complete);
+        assertThat(found.stream().anyMatch(LookupResponse.Found::complete)).isEqualTo(whole);
         assertThat(done(node.cluster.self().hello(cluster.deadline()).toCompletableFuture())
-                        .whole()
+                        .completeRings()
                         .isEmpty())
                 .isEqualTo(!whole);
         return whole;
@@ -149,33 +149,33 @@ class DroppedCopiesTest {
     @Test
     void onlyComparisonsByMembersAndByRanksThatThereAreCount() {
         DroppedCopies shortfall = new DroppedCopies(2);
-        shortfall.refused();
+        shortfall.rejected();
         for (int i = 0; i < 3; i++) {
-            shortfall.compared("stranger", 0, shortfall.refusals(), true, Set.of("a"));
-            shortfall.compared("a", 0, shortfall.refusals(), true, Set.of("a"));
-            shortfall.compared("a", 7, shortfall.refusals(), true, Set.of("a"));
+            shortfall.compared("stranger", 0, shortfall.rejections(), true, Set.of("a"));
+            shortfall.compared("a", 0, shortfall.rejections(), true, Set.of("a"));
+            shortfall.compared("a", 7, shortfall.rejections(), true, Set.of("a"));
         }
         assertThat(shortfall.isLacking()).isTrue();
-        shortfall.compared("a", 1, shortfall.refusals(), true, Set.of("a"));
+        shortfall.compared("a", 1, shortfall.rejections(), true, Set.of("a"));
         assertThat(shortfall.isLacking()).isFalse();
     }
 
     @Test
     void firstComparisonAfterARefusalDoesNotCount() {
         DroppedCopies shortfall = new DroppedCopies(1);
-        shortfall.refused();
-        long refusals = shortfall.refusals();
+        shortfall.rejected();
+        long refusals = shortfall.rejections();
         shortfall.compared("a", 0, refusals, true, Set.of("a", "b"));
         shortfall.compared("b", 0, refusals, true, Set.of("a", "b"));
         assertThat(shortfall.isLacking()).isTrue();
         shortfall.compared("a", 0, refusals, true, Set.of("a", "b"));
         assertThat(shortfall.isLacking()).isTrue();
-        shortfall.refused();
+        shortfall.rejected();
         shortfall.compared("b", 0, refusals, true, Set.of("a", "b"));
         assertThat(shortfall.isLacking()).as("begun before the last refusal").isTrue();
         for (String other : List.of("a", "b", "b", "a")) {
             assertThat(shortfall.isLacking()).isTrue();
-            shortfall.compared(other, 0, shortfall.refusals(), true, Set.of("a", "b"));
+            shortfall.compared(other, 0, shortfall.rejections(), true, Set.of("a", "b"));
         }
         assertThat(shortfall.isLacking()).isFalse();
     }

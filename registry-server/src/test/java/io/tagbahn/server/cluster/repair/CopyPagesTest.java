@@ -108,16 +108,16 @@ class CopyPagesTest {
         SimulatedNode source = cluster.node("n0");
         for (int i = 0; i < INSTANCES; i++) {
             InstanceSnapshot held = source.store.snapshot(id(i), cluster.now()).orElseThrow();
-            boolean wanted = view.futureHomes(id(i)).contains("n1")
-                    || (view.futureHomes(id(i)).contains("n0")
+            boolean wanted = view.pendingHomes(id(i)).contains("n1")
+                    || (view.pendingHomes(id(i)).contains("n0")
                             && held.entries().stream()
-                                    .anyMatch(entry -> view.futureOwners(entry).contains("n1")));
+                                    .anyMatch(entry -> view.pendingOwners(entry).contains("n1")));
             if (wanted) {
                 assertThat(told).contains(id(i));
             }
         }
         for (int i = INSTANCES; i < 2 * INSTANCES; i += 10) {
-            assertThat(told.contains(id(i))).isEqualTo(view.futureHomes(id(i)).contains("n0"));
+            assertThat(told.contains(id(i))).isEqualTo(view.pendingHomes(id(i)).contains("n0"));
         }
     }
 }

@@ -19,7 +19,7 @@ class StallDetectorTest {
         }
         int asked = 0;
         for (StallDetector.Sent call : calls) {
-            asked += silence.unanswered(call, 0) ? 1 : 0;
+            asked += silence.timedOut(call, 0) ? 1 : 0;
         }
 
         assertThat(asked).isEqualTo(1);
@@ -28,8 +28,8 @@ class StallDetectorTest {
 
     @Test
     void secondTimeOutInARowConfirms() {
-        assertThat(silence.unanswered(silence.sent(0), 0)).isTrue();
-        assertThat(silence.unanswered(silence.sent(0), 0)).isFalse();
+        assertThat(silence.timedOut(silence.sent(0), 0)).isTrue();
+        assertThat(silence.timedOut(silence.sent(0), 0)).isFalse();
 
         assertThat(silence.isConfirmed()).isTrue();
     }
@@ -38,8 +38,8 @@ class StallDetectorTest {
     void slowCallSaysNothingWhileOthersAreAnswered() {
         for (int i = 0; i < 10; i++) {
             StallDetector.Sent slow = silence.sent(0);
-            silence.heard();
-            assertThat(silence.unanswered(slow, 0)).isFalse();
+            silence.responded();
+            assertThat(silence.timedOut(slow, 0)).isFalse();
         }
         assertThat(silence.isConfirmed()).isFalse();
     }
@@ -48,20 +48,20 @@ class StallDetectorTest {
     void answersThatComeTooLateAreSignsOfLife() {
         for (int late = 0; late < 10; late++) {
             StallDetector.Sent call = silence.sent(late);
-            assertThat(silence.unanswered(call, late + 1)).isFalse();
+            assertThat(silence.timedOut(call, late + 1)).isFalse();
         }
         assertThat(silence.isConfirmed()).isFalse();
     }
 
     @Test
     void oneAnswerEndsItAtOnce() {
-        silence.unanswered(silence.sent(0), 0);
-        silence.unanswered(silence.sent(0), 0);
+        silence.timedOut(silence.sent(0), 0);
+        silence.timedOut(silence.sent(0), 0);
         StallDetector.Sent before = silence.sent(0);
-        silence.heard();
+        silence.responded();
 
         assertThat(silence.isConfirmed()).isFalse();
-        assertThat(silence.unanswered(before, 0)).isFalse();
+        assertThat(silence.timedOut(before, 0)).isFalse();
         assertThat(silence.isConfirmed()).isFalse();
     }
 }
