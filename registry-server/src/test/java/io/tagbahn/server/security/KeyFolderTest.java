@@ -119,11 +119,11 @@ final class KeyFolderTest {
         Path file = mine.resolve("gossip.keys");
         String key = Files.readString(file);
         Files.writeString(file, "# none\n");
-        assertRefused(mine, "books", "a", "0 keys");
+        assertRefused(mine, "books", "a", "keys, one per line, got 0");
         Files.writeString(file, key.repeat(5));
-        assertRefused(mine, "books", "a", "5 keys");
+        assertRefused(mine, "books", "a", "keys, one per line, got 5");
         Files.writeString(file, "AAAA\n");
-        assertRefused(mine, "books", "a", "3 bytes, not 32");
+        assertRefused(mine, "books", "a", "must be 32 bytes, got 3");
         Files.writeString(file, "!" + key);
         assertThatThrownBy(() -> NodeKeys.read(mine, "books", "a"))
                 .isInstanceOf(BadKeys.class)
