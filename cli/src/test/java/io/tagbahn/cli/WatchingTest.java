@@ -92,7 +92,7 @@ class WatchingTest {
         Outcome outcome = TestingRun.at(node, args.toArray(String[]::new));
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.out()).isEmpty();
-        assertThat(outcome.err()).contains("10001 tags");
+        assertThat(outcome.err()).contains("10000 tags, got 10001");
     }
 
     @Test
