@@ -25,9 +25,9 @@ final class ChangeLogServer {
     private final LongSupplier ticker;
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
-    ChangeLogServer(ChangeLogs changes, Ownership state, Scheduler timer, LongSupplier ticker) {
+    ChangeLogServer(ChangeLogs changes, Ownership ownership, Scheduler timer, LongSupplier ticker) {
         this.changes = changes;
-        this.ownership = state;
+        this.ownership = ownership;
         this.timer = timer;
         this.ticker = ticker;
     }

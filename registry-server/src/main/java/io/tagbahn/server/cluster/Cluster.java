@@ -78,7 +78,7 @@ public final class Cluster implements AutoCloseable {
             String self,
             ClusterConfig config,
             Membership membership,
-            LocalStore replica,
+            LocalStore local,
             ChangeLogs changeLogs,
             PeerConnections<?> connections,
             Scheduler timer,
@@ -87,22 +87,22 @@ public final class Cluster implements AutoCloseable {
             RandomGenerator random) {
         this.config = config;
         this.changeLogs = changeLogs;
-        this.local = replica;
+        this.local = local;
         this.timer = timer;
         this.ticker = ticker;
         this.random = random;
         this.hotKeys = new HotKeys(config.hotPerSecond());
         this.hints = new Hints(ClusterConfig.HINTS_PER_NODE_MAX, ClusterConfig.HINT_TTL.toNanos());
-        this.ownership = new Ownership(self, membership, config, replica, timer, ticker);
+        this.ownership = new Ownership(self, membership, config, local, timer, ticker);
         ChangeLogServer logServer = new ChangeLogServer(changeLogs, ownership, timer, ticker);
         changeLogs.onWakeNeeded(logServer::wakeSoon);
         this.peers = new Replicas(
-                new InProcessReplica(self, replica, ownership, logServer, config.copyBytesMax()), connections);
-        CopyTransfer copying = new CopyTransfer(config.copyBytesMax());
+                new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax()), connections);
+        CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(
-                replica, ownership, peers, hints, copying, config.peerTimeout(), timer, ticker, clock);
+                local, ownership, peers, hints, transfer, config.peerTimeout(), timer, ticker, clock);
         this.antiEntropy = new AntiEntropySchedule(
-                new AntiEntropy(ownership, replica, peers, copying, ticker), config.repairInterval(), timer, random);
+                new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
         this.decommission = new Decommission(ownership, membership, peers, config, ticker);
         ownership.onPartitionHealed(antiEntropy::partitionHealed);
@@ -115,8 +115,8 @@ public final class Cluster implements AutoCloseable {
      *     can serve reads; they must not block
      */
     public void start(List<BooleanSupplier> readiness) {
-        LeaseExpiry ends = new LeaseExpiry(local, ownership, peers, hints, config.peerTimeout(), ticker);
-        local.onExpiry(ends::accept);
+        LeaseExpiry expiry = new LeaseExpiry(local, ownership, peers, hints, config.peerTimeout(), ticker);
+        local.onExpiry(expiry::accept);
         ownership.start(
                 peers,
                 new StateTransfer(ownership, local, peers, timer, ticker, random),
@@ -179,19 +179,19 @@ public final class Cluster implements AutoCloseable {
      * @param preferred owners to ask before nearer ones
      */
     public CompletionStage<LookupResult> find(List<String> entries, Set<String> preferred, long deadlineNanos) {
-        ClusterView asked = view();
-        return find(entries, preferred, asked, deadlineNanos).thenCompose(found -> {
+        ClusterView queried = view();
+        return find(entries, preferred, queried, deadlineNanos).thenCompose(found -> {
             ClusterView now = view();
             // An owner may have left during the lookup. Retry with the owners of the new view.
-            return found.degraded() && now != asked && deadlineNanos - ticker.getAsLong() > 0
+            return found.degraded() && now != queried && deadlineNanos - ticker.getAsLong() > 0
                     ? find(entries, preferred, now, deadlineNanos)
                     : CompletableFuture.completedFuture(found);
         });
     }
 
     private CompletionStage<LookupResult> find(
-            List<String> entries, Set<String> preferred, ClusterView asked, long deadlineNanos) {
-        return HedgedLookup.of(entries, preferred, asked, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
+            List<String> entries, Set<String> preferred, ClusterView queried, long deadlineNanos) {
+        return HedgedLookup.of(entries, preferred, queried, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
     }
 
     /** Lists up to {@code limit} entries with a prefix, in order, starting after a given entry. */

@@ -57,10 +57,10 @@ final class InProcessReplica implements Replica {
     private final int copyBytesMax;
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
-    InProcessReplica(String id, LocalStore replica, Ownership state, ChangeLogServer changeLogs, int copyBytesMax) {
+    InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
         this.id = id;
-        this.local = replica;
-        this.ownership = state;
+        this.local = local;
+        this.ownership = ownership;
         this.changeLogs = changeLogs;
         this.copyBytesMax = copyBytesMax;
     }
@@ -81,28 +81,29 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
-        if (decision instanceof WriteRequest.Registration registration) {
-            return local.write(decision.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
-                RegisterResult granted = store.register(registration.command(), now);
-                return writeResponse(granted.generation(), store.snapshot(decision.id(), now), granted.removed());
+    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest request, long deadlineNanos) {
+        if (request instanceof WriteRequest.Registration registration) {
+            return local.write(request.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
+                RegisterResult registered = store.register(registration.command(), now);
+                return writeResponse(registered.generation(), store.snapshot(request.id(), now), registered.removed());
             });
-        } else if (decision instanceof WriteRequest.Deregistration deregistration) {
-            return local.write(decision.id(), 0, deadlineNanos, (store, now) -> {
+        } else if (request instanceof WriteRequest.Deregistration deregistration) {
+            return local.write(request.id(), 0, deadlineNanos, (store, now) -> {
                 DeregisterResult done = store.deregister(deregistration.lease(), now);
                 return new WriteResponse(
                         ownership.status(), done.generation(), done.known(), Optional.empty(), done.removed());
             });
-        } else if (decision instanceof WriteRequest.StatusChange change) {
+        } else if (request instanceof WriteRequest.StatusChange change) {
             return local.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
-                    .thenApply(held ->
-                            writeResponse(held.map(InstanceSnapshot::generation).orElse(0L), held, List.of()));
+                    .thenApply(stored -> writeResponse(
+                            stored.map(InstanceSnapshot::generation).orElse(0L), stored, List.of()));
         }
-        throw new IllegalArgumentException("unknown write request " + decision);
+        throw new IllegalArgumentException("unknown write request " + request);
     }
 
-    private WriteResponse writeResponse(long generation, Optional<InstanceSnapshot> held, List<String> removed) {
-        Optional<Change.RecordCopy> record = held.filter(InstanceSnapshot::home).map(ExpectedCopies::record);
+    private WriteResponse writeResponse(long generation, Optional<InstanceSnapshot> stored, List<String> removed) {
+        Optional<Change.RecordCopy> record =
+                stored.filter(InstanceSnapshot::home).map(ExpectedCopies::record);
         return new WriteResponse(ownership.status(), generation, record.isPresent(), record, removed);
     }
 
@@ -124,7 +125,7 @@ final class InProcessReplica implements Replica {
             List<Long> left = new ArrayList<>(leases.size());
             for (LeaseRef lease : leases) {
                 left.add(store.snapshot(lease.instanceId(), now)
-                        .filter(held -> held.home() && held.generation() == lease.generation())
+                        .filter(stored -> stored.home() && stored.generation() == lease.generation())
                         .map(InstanceSnapshot::leftMillis)
                         .orElse(LeaseTtlResponse.UNKNOWN));
             }
@@ -138,12 +139,12 @@ final class InProcessReplica implements Replica {
         Coverage coverage = ownership.coverage();
         List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(entries.size());
         for (String entry : entries) {
-            boolean whole = coverage.covers(entry);
+            boolean complete = coverage.covers(entry);
             List<InstanceView> peers = new ArrayList<>(1);
             local.forEachInstance(entry, peers::add);
             // Check ownership after reading: an entry that this node no longer owns may have been dropped meanwhile.
-            found.add(
-                    new LookupResponse.Found<>(peers, whole && ownership.view().ownsForWrites(entry)));
+            found.add(new LookupResponse.Found<>(
+                    peers, complete && ownership.view().ownsForWrites(entry)));
         }
         return CompletableFuture.completedFuture(new LookupResponse<>(ownership.status(), found));
     }
@@ -170,81 +171,84 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
-        Optional<InvalidArgument> wrong = invalid(place);
-        if (wrong.isPresent()) {
-            return CompletableFuture.failedFuture(wrong.get());
+    public CompletionStage<CopyPage> registrations(
+            ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
+        Optional<InvalidArgument> error = invalid(cursor);
+        if (error.isPresent()) {
+            return CompletableFuture.failedFuture(error.get());
         }
         ReplicaStatus node = ownership.status();
         ClusterView view = ownership.view();
         return local.write(
                 deadlineNanos,
-                (store, now) -> new RecordPage(id, view, among, limit, copyBytesMax).from(place, node, store, now));
+                (store, now) -> new RecordPage(id, view, among, limit, copyBytesMax).from(cursor, node, store, now));
     }
 
-    private static Optional<InvalidArgument> invalid(ScanCursor place) {
-        return place.bucket() < 0 || place.bucket() >= Buckets.COUNT
+    private static Optional<InvalidArgument> invalid(ScanCursor cursor) {
+        return cursor.bucket() < 0 || cursor.bucket() >= Buckets.COUNT
                 ? Optional.of(new InvalidArgument(
-                        "place", "bucket must be between 0 and " + (Buckets.COUNT - 1) + ", got " + place.bucket()))
+                        "place", "bucket must be between 0 and " + (Buckets.COUNT - 1) + ", got " + cursor.bucket()))
                 : Optional.empty();
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
-        Optional<InvalidArgument> wrong = invalid(place);
-        if (wrong.isPresent()) {
-            return CompletableFuture.failedFuture(wrong.get());
+    public CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos) {
+        Optional<InvalidArgument> error = invalid(cursor);
+        if (error.isPresent()) {
+            return CompletableFuture.failedFuture(error.get());
         }
-        CopyPages.Request asked = copyRequest(asker);
-        return local.write(deadlineNanos, (store, now) -> CopyPages.page(asked, place, store, now));
+        CopyPages.Request pageRequest = copyRequest(requester);
+        return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, store, now));
     }
 
-    private CopyPages.Request copyRequest(String asker) {
+    private CopyPages.Request copyRequest(String requester) {
         ReplicaStatus node = ownership.status();
-        ExpectedCopies shares = ownership.view().neededCopies();
-        return new CopyPages.Request(id, asker, node, ownership.view(), shares, copyBytesMax);
+        ExpectedCopies expected = ownership.view().neededCopies();
+        return new CopyPages.Request(id, requester, node, ownership.view(), expected, copyBytesMax);
     }
 
     @Override
-    public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
-        CopyPages.Request asked = copyRequest(asker);
-        return local.write(deadlineNanos, (store, now) -> CopyPages.of(asked, ids, store, now));
+    public CompletionStage<CopyPage> copiesOf(String requester, List<InstanceId> ids, long deadlineNanos) {
+        CopyPages.Request pageRequest = copyRequest(requester);
+        return local.write(deadlineNanos, (store, now) -> CopyPages.of(pageRequest, ids, store, now));
     }
 
     @Override
-    public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+    public CompletionStage<CompareResponse> compare(String requester, int rank, long[] buckets, long deadlineNanos) {
         if (buckets.length != Buckets.COUNT) {
             return CompletableFuture.failedFuture(
                     new InvalidArgument("buckets", "must have " + Buckets.COUNT + " elements, got " + buckets.length));
         }
         ReplicaStatus node = ownership.status();
         Digests digests = ownership.view().digests();
-        ExpectedCopies shares = digests.copies();
+        ExpectedCopies expected = digests.copies();
         List<Integer> different = new ArrayList<>();
-        List<InstanceDigest> holdings = new ArrayList<>();
+        List<InstanceDigest> instanceDigests = new ArrayList<>();
         long[] bytes = new long[1];
-        long refusals = ownership.droppedCopies().rejections();
+        long rejections = ownership.droppedCopies().rejections();
         return local.walk(deadlineNanos, (store, bucket, now) -> {
                     List<InstanceDigest> here = new ArrayList<>();
                     digests.refresh(store, bucket, now);
-                    long sum = digests.actual(asker, rank, bucket);
+                    long sum = digests.actual(requester, rank, bucket);
                     for (Tombstone gone : store.tombstones(bucket, now)) {
-                        if (!gone.ended() && shares.isHome(asker, rank, gone.id()) && shares.isHome(id, gone.id())) {
-                            InstanceDigest holding = ExpectedCopies.digest(gone);
-                            here.add(holding);
-                            sum += ExpectedCopies.inBucket(holding);
+                        if (!gone.ended()
+                                && expected.isHome(requester, rank, gone.id())
+                                && expected.isHome(id, gone.id())) {
+                            InstanceDigest digest = ExpectedCopies.digest(gone);
+                            here.add(digest);
+                            sum += ExpectedCopies.inBucket(digest);
                         }
                     }
-                    if (sum != buckets[bucket] && holdings.size() < DIGESTS_MAX && bytes[0] < copyBytesMax) {
-                        here.addAll(digests.actualInstances(asker, rank, bucket));
+                    if (sum != buckets[bucket] && instanceDigests.size() < DIGESTS_MAX && bytes[0] < copyBytesMax) {
+                        here.addAll(digests.actualInstances(requester, rank, bucket));
                         different.add(bucket);
-                        holdings.addAll(here);
-                        here.forEach(holding -> bytes[0] += BatchLimits.bytesOf(holding));
+                        instanceDigests.addAll(here);
+                        here.forEach(digest -> bytes[0] += BatchLimits.bytesOf(digest));
                     }
                 })
                 .thenApply(done -> {
-                    ownership.compared(asker, rank, refusals, different.isEmpty());
-                    return new CompareResponse(node, different, holdings);
+                    ownership.compared(requester, rank, rejections, different.isEmpty());
+                    return new CompareResponse(node, different, instanceDigests);
                 });
     }
 

@@ -68,63 +68,63 @@ public final class InferenceEngine implements AutoCloseable {
     /**
      * Creates an engine with its own threads.
      *
-     * @param answerBytesMax maximum size of one response
+     * @param responseBytesMax maximum size of one response
      */
     public InferenceEngine(
-            OntologyTerms terms, OntologyFiles files, int processors, int answerBytesMax, LongSupplier ticker) {
+            OntologyTerms config, OntologyFiles files, int processors, int responseBytesMax, LongSupplier ticker) {
         this(
-                terms,
+                config,
                 files,
                 threads("matcher", Math.min(THREADS_MAX, processors), QUERIES_WAITING_MAX),
                 threads("ontologies", 1, DOCUMENTS_WAITING_MAX),
-                answerBytesMax,
+                responseBytesMax,
                 ticker);
     }
 
     private InferenceEngine(
-            OntologyTerms terms,
+            OntologyTerms config,
             OntologyFiles files,
             ExecutorService matchers,
-            ExecutorService shelving,
-            int answerBytesMax,
+            ExecutorService ontologyTasks,
+            int responseBytesMax,
             LongSupplier ticker) {
         this(
-                terms,
+                config,
                 files,
                 CompletableFuture.delayedExecutor(CATCH_UP_AFTER.toMillis(), TimeUnit.MILLISECONDS, Runnable::run),
                 matchers,
-                shelving,
-                List.of(shelving, matchers),
-                answerBytesMax,
+                ontologyTasks,
+                List.of(ontologyTasks, matchers),
+                responseBytesMax,
                 ticker);
     }
 
     /** Creates an engine on the given executors. The second must run its tasks in order. */
     public InferenceEngine(
-            OntologyTerms terms,
+            OntologyTerms config,
             OntologyFiles files,
             Executor matchers,
-            Executor shelving,
-            int answerBytesMax,
+            Executor ontologyTasks,
+            int responseBytesMax,
             LongSupplier ticker) {
-        this(terms, files, Runnable::run, matchers, shelving, List.of(), answerBytesMax, ticker);
+        this(config, files, Runnable::run, matchers, ontologyTasks, List.of(), responseBytesMax, ticker);
     }
 
     private InferenceEngine(
-            OntologyTerms terms,
+            OntologyTerms config,
             OntologyFiles files,
             Executor soon,
             Executor matchers,
-            Executor shelving,
+            Executor ontologyTasks,
             List<ExecutorService> threads,
-            int answerBytesMax,
+            int responseBytesMax,
             LongSupplier ticker) {
         this.matchers = matchers;
         this.threads = threads;
-        this.repository = new OntologyRepository(terms, files, shelving);
+        this.repository = new OntologyRepository(config, files, ontologyTasks);
         this.index = new LiveIndex(repository.present().closure(), soon, matchers);
 
-        this.responseBytesMax = answerBytesMax;
+        this.responseBytesMax = responseBytesMax;
         this.ticker = ticker;
         repository.onClosure(this::compile);
     }

@@ -66,10 +66,10 @@ public final class LiveIndex implements EntryListener {
         this(closure, soon, executor, Tag::parse);
     }
 
-    /** @param reading parses an entry as a tag */
-    LiveIndex(Closure closure, Executor soon, Executor executor, Function<String, Tag> reading) {
+    /** @param parser parses an entry as a tag */
+    LiveIndex(Closure closure, Executor soon, Executor executor, Function<String, Tag> parser) {
         this.soon = soon;
-        this.parser = reading;
+        this.parser = parser;
         this.index = TagIndex.empty(closure);
         this.executor = executor;
     }

@@ -40,20 +40,20 @@ public final class LocalMatcher implements InferencePeer {
     private final LongSupplier ticker;
 
     public LocalMatcher(
-            InferenceEngine meaning,
-            LocalStore replica,
-            Ownership state,
+            InferenceEngine engine,
+            LocalStore local,
+            Ownership ownership,
             BooleanSupplier ontologiesReady,
             LongSupplier ticker) {
-        this.engine = meaning;
-        this.local = replica;
-        this.ownership = state;
+        this.engine = engine;
+        this.local = local;
+        this.ownership = ownership;
         this.ontologiesReady = ontologiesReady;
         this.ticker = ticker;
     }
 
     @Override
-    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
+    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest request, long deadlineNanos) {
         if (!ontologiesReady.getAsBoolean()) {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
@@ -63,11 +63,11 @@ public final class LocalMatcher implements InferencePeer {
                 throw new Overloaded(
                         "the deadline passed in the semantic query queue", Signal.TRY_ELSEWHERE, Optional.empty());
             }
-            return matched(question);
+            return matched(request);
         });
     }
 
-    private MatchResponse<InstanceView> matched(MatchRequest question) {
+    private MatchResponse<InstanceView> matched(MatchRequest request) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         Coverage coverage = ownership.coverage();
         ReplicaStatus node = ownership.status();
@@ -75,12 +75,12 @@ public final class LocalMatcher implements InferencePeer {
         boolean check = ownership.mayStoreUnowned();
         TagIndex index = engine.index();
         String version = index.closure().version();
-        if (!question.accepts(version)) {
+        if (!request.accepts(version)) {
             return new MatchResponse<>(node, version, List.of(), List.of(), List.of());
         }
         List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
         long[] bytes = new long[1];
-        MatchResult result = InferenceEngine.counting(index, question.query(), match -> {
+        MatchResult result = InferenceEngine.counting(index, request.query(), match -> {
             // Filter by all write rings: while views differ, the caller may use another ring than our current one.
             if (check && !view.ownsForWrites(match.tag())) {
                 return false;

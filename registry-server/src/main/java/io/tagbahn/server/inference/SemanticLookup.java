@@ -58,15 +58,15 @@ final class SemanticLookup {
 
     SemanticLookup(
             MatchQuery query,
-            InferenceEngine meaning,
-            Ownership state,
+            InferenceEngine engine,
+            Ownership ownership,
             PeerLookup<InferencePeer> peers,
             Scheduler timer,
             LongSupplier ticker,
             long deadlineNanos) {
         this.query = query;
-        this.engine = meaning;
-        this.ownership = state;
+        this.engine = engine;
+        this.ownership = ownership;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;
@@ -77,10 +77,10 @@ final class SemanticLookup {
 
     CompletionStage<SemanticLookupResult> find() {
         String version = engine.closure().version();
-        return ask(version).thenCompose(answers -> {
-            Collection<MatchResponse<InstanceView>> all = answers.byNode().values();
-            if (all.stream().allMatch(answer -> answer.ontologyVersion().equals(version))) {
-                return CompletableFuture.completedFuture(merged(answers, version, false));
+        return ask(version).thenCompose(responses -> {
+            Collection<MatchResponse<InstanceView>> all = responses.byNode().values();
+            if (all.stream().allMatch(response -> response.ontologyVersion().equals(version))) {
+                return CompletableFuture.completedFuture(merged(responses, version, false));
             }
             if (ticker.getAsLong() - retryUntilNanos < 0) {
                 CompletableFuture<SemanticLookupResult> later = new CompletableFuture<>();
@@ -100,22 +100,22 @@ final class SemanticLookup {
     }
 
     private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(String version) {
-        MatchRequest question = new MatchRequest(query, version);
+        MatchRequest request = new MatchRequest(query, version);
         return new ScatterGather<>(
                         ownership.view(),
                         peers,
-                        peer -> peer.match(question, deadlineNanos),
+                        peer -> peer.match(request, deadlineNanos),
                         MatchResponse<InstanceView>::node,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
                 .ask();
     }
 
     private SemanticLookupResult merged(
-            ScatterGather.Responses<MatchResponse<InstanceView>> answers, String version, boolean mixed) {
-        Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(answers.byNode());
-        if (!answers.complete().isEmpty()) {
+            ScatterGather.Responses<MatchResponse<InstanceView>> responses, String version, boolean mixed) {
+        Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(responses.byNode());
+        if (!responses.complete().isEmpty()) {
             // A tag that only incomplete nodes report is a leftover.
-            counted.keySet().retainAll(answers.complete());
+            counted.keySet().retainAll(responses.complete());
         }
         Collection<MatchResponse<InstanceView>> all = counted.values();
         List<SemanticLookupResult.Found> found =
@@ -123,36 +123,37 @@ final class SemanticLookup {
         checkSize(found);
         Set<String> diagnostics = new LinkedHashSet<>();
         Set<String> nearMisses = new HashSet<>();
-        for (MatchResponse<InstanceView> answer : all) {
-            diagnostics.addAll(answer.diagnostics());
-            nearMisses.addAll(answer.nearMisses());
+        for (MatchResponse<InstanceView> response : all) {
+            diagnostics.addAll(response.diagnostics());
+            nearMisses.addAll(response.nearMisses());
         }
         if (!found.isEmpty()) {
             diagnostics.removeAll(nearMisses);
         }
-        List<String> told = new ArrayList<>(diagnostics);
-        if (told.size() > DIAGNOSTICS_MAX) {
-            told.subList(DIAGNOSTICS_MAX, told.size()).clear();
+        List<String> reported = new ArrayList<>(diagnostics);
+        if (reported.size() > DIAGNOSTICS_MAX) {
+            reported.subList(DIAGNOSTICS_MAX, reported.size()).clear();
         }
         if (mixed) {
-            told.add("registry nodes currently use different sets of ontologies");
+            reported.add("registry nodes currently use different sets of ontologies");
         }
         return new SemanticLookupResult(
-                found, version, answers.degraded() || mixed, told, Set.copyOf(counted.keySet()));
+                found, version, responses.degraded() || mixed, reported, Set.copyOf(counted.keySet()));
     }
 
-    private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> answer) {
-        List<SemanticLookupResult.Found> found = new ArrayList<>(answer.found().size());
-        for (MatchResponse.Found<InstanceView> each : answer.found()) {
+    private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> response) {
+        List<SemanticLookupResult.Found> found =
+                new ArrayList<>(response.found().size());
+        for (MatchResponse.Found<InstanceView> each : response.found()) {
             found.add(new SemanticLookupResult.Found(each.match(), each.peers()));
         }
         return found;
     }
 
-    private List<SemanticLookupResult.Found> united(Collection<MatchResponse<InstanceView>> answers) {
+    private List<SemanticLookupResult.Found> united(Collection<MatchResponse<InstanceView>> responses) {
         Map<String, MatchResponse.Found<InstanceView>> byTag = new HashMap<>();
-        for (MatchResponse<InstanceView> answer : answers) {
-            for (MatchResponse.Found<InstanceView> found : answer.found()) {
+        for (MatchResponse<InstanceView> response : responses) {
+            for (MatchResponse.Found<InstanceView> found : response.found()) {
                 byTag.merge(found.match().tag(), found, SemanticLookup::better);
             }
         }

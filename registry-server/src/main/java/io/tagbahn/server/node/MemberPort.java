@@ -55,9 +55,9 @@ final class MemberPort implements AutoCloseable {
     private final RpcServer server;
     private final Gossip gossip;
 
-    private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketCipher seal) {
+    private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketCipher cipher) {
         this.config = config;
-        this.cipher = seal;
+        this.cipher = cipher;
         this.self = self;
         this.server = server;
         this.gossip = gossip;
@@ -131,7 +131,7 @@ final class MemberPort implements AutoCloseable {
             EventLoops loops,
             RpcService methods,
             IntFunction<ClusterMember> selfAt,
-            MembershipStore memory,
+            MembershipStore membershipStore,
             Runnable evicted,
             Node.Sources sources) {
         InetSocketAddress listen = listen(config).socketAddress();
@@ -140,7 +140,7 @@ final class MemberPort implements AutoCloseable {
             int port = server.address().getPort();
             ClusterMember self = selfAt.apply(port);
             String cluster = config.cluster().name();
-            PacketCipher seal = keys.<PacketCipher>map(held -> held.packets(sources.random(), sources.ticker()))
+            PacketCipher cipher = keys.<PacketCipher>map(held -> held.packets(sources.random(), sources.ticker()))
                     .orElseGet(() -> new PlainPackets(sources.ticker()));
             GossipClient others = new GossipClient(
                     loops,
@@ -154,22 +154,22 @@ final class MemberPort implements AutoCloseable {
                 SwimConfig swim = SwimConfig.defaults(cluster);
                 Gossip gossip = Gossip.start(
                         new MembershipConfig(
-                                swim.withPacketBytesMax(swim.gossip().packetBytesMax() - seal.overheadBytes())
+                                swim.withPacketBytesMax(swim.gossip().packetBytesMax() - cipher.overheadBytes())
                                         .withForget(config.joining().forget()),
                                 new InetSocketAddress(listen.getAddress(), port),
                                 config.joining().seeds().stream()
                                         .map(HostPort::toString)
                                         .toList()),
-                        seal,
+                        cipher,
                         self,
-                        memory,
+                        membershipStore,
                         others,
                         others,
                         evicted,
                         sources.ticker(),
                         sources.random());
                 others.onRejection(gossip::refused);
-                return new MemberPort(config, self, server, gossip, seal);
+                return new MemberPort(config, self, server, gossip, cipher);
             } catch (RuntimeException e) {
                 server.close();
                 if (listen.getPort() != 0 || attempt == ATTEMPTS_MAX || !(e instanceof UncheckedIOException)) {

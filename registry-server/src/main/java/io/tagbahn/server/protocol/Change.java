@@ -53,9 +53,9 @@ public sealed interface Change {
                 long generation,
                 int leaseMillis,
                 long leftMillis,
-                StatusOverride word,
+                StatusOverride override,
                 long origin) {
-            this(instance, entries, generation, leaseMillis, leftMillis, word, origin, HealthVerdict.NONE);
+            this(instance, entries, generation, leaseMillis, leftMillis, override, origin, HealthVerdict.NONE);
         }
 
         @Override
@@ -99,8 +99,9 @@ public sealed interface Change {
         }
 
         /** Creates a copy without a health verdict. */
-        public PostedCopy(Instance instance, List<String> entries, long generation, StatusOverride word, long origin) {
-            this(instance, entries, generation, word, origin, HealthVerdict.NONE);
+        public PostedCopy(
+                Instance instance, List<String> entries, long generation, StatusOverride override, long origin) {
+            this(instance, entries, generation, override, origin, HealthVerdict.NONE);
         }
 
         @Override

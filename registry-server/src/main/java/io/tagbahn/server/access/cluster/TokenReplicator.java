@@ -52,14 +52,14 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     public TokenReplicator(
             TokenTable tokens,
-            Ownership state,
+            Ownership ownership,
             PeerLookup<TokenPeer> peers,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
         this.tokens = tokens;
-        this.ownership = state;
+        this.ownership = ownership;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
         this.timer = timer;
@@ -131,9 +131,9 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         String node = others.get(random.nextInt(others.size()));
         compare(node).whenComplete((done, error) -> {
             // A node of a version without tokens has none to send.
-            boolean heard = error == null || Futures.cause(error) instanceof RegistryFault;
-            synced |= heard;
-            timer.after(heard ? next() : RETRY, this::round);
+            boolean responded = error == null || Futures.cause(error) instanceof RegistryFault;
+            synced |= responded;
+            timer.after(responded ? next() : RETRY, this::round);
         });
     }
 

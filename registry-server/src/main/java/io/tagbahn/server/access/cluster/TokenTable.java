@@ -31,10 +31,10 @@ public final class TokenTable {
     private final InstantSource clock;
     private volatile TokenSet current;
 
-    /** @param most maximum number of tokens; further ones are rejected */
-    public TokenTable(TokenStore store, int most, InstantSource clock) {
+    /** @param tokensMax maximum number of tokens; further ones are rejected */
+    public TokenTable(TokenStore store, int tokensMax, InstantSource clock) {
         this.store = store;
-        this.tokensMax = most;
+        this.tokensMax = tokensMax;
         this.clock = clock;
         this.current = TokenSet.EMPTY.with(store.load()).without(clock.instant());
     }

@@ -48,11 +48,11 @@ public final class Quotas implements QuotaPeer, AutoCloseable {
 
     /** @param peers the other nodes, without the stalled ones */
     public Quotas(
-            QuotaTerms terms, Ownership state, PeerLookup<QuotaPeer> peers, Scheduler timer, LongSupplier ticker) {
-        this.config = terms;
-        this.shares = new CallerQuotas(terms);
-        this.accounts = new QuotaAccounts(terms);
-        this.ownership = state;
+            QuotaTerms config, Ownership ownership, PeerLookup<QuotaPeer> peers, Scheduler timer, LongSupplier ticker) {
+        this.config = config;
+        this.shares = new CallerQuotas(config);
+        this.accounts = new QuotaAccounts(config);
+        this.ownership = ownership;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;

@@ -32,9 +32,9 @@ public record Coverage(String self, List<List<List<Placement>>> transfers) {
     /** Returns the coverage after an ownership change, which can only shrink it. */
     Coverage and(List<Placement> step) {
         List<List<List<Placement>>> after = new ArrayList<>();
-        for (List<List<Placement>> filling : transfers) {
-            if (filling.size() < STEPS_MAX) {
-                List<List<Placement>> longer = new ArrayList<>(filling);
+        for (List<List<Placement>> history : transfers) {
+            if (history.size() < STEPS_MAX) {
+                List<List<Placement>> longer = new ArrayList<>(history);
                 longer.add(step);
                 after.add(List.copyOf(longer));
             }
@@ -53,16 +53,16 @@ public record Coverage(String self, List<List<List<Placement>>> transfers) {
     }
 
     public boolean covers(String entry) {
-        for (List<List<Placement>> filling : transfers) {
-            if (coversAll(filling, entry)) {
+        for (List<List<Placement>> history : transfers) {
+            if (coversAll(history, entry)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean coversAll(List<List<Placement>> filling, String entry) {
-        for (List<Placement> step : filling) {
+    private boolean coversAll(List<List<Placement>> history, String entry) {
+        for (List<Placement> step : history) {
             if (!owns(step, entry)) {
                 return false;
             }

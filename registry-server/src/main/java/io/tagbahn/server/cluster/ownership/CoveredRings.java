@@ -35,20 +35,20 @@ record CoveredRings(List<Ring> rings, List<Long> hashes) {
     /**
      * Applies a change of view: drops the rings that are no longer complete, and adds those that are implied.
      *
-     * @param actedOn the rings to whose owners all other nodes certainly still send writes
+     * @param inUse the rings to whose owners all other nodes certainly still send writes
      */
-    CoveredRings afterViewChange(ClusterView before, ClusterView view, Set<Ring> actedOn) {
+    CoveredRings afterViewChange(ClusterView before, ClusterView view, Set<Ring> inUse) {
         // A joining node knows only the rings it finds, so it sends no writes to the owners on earlier ones.
-        Set<Ring> told = joins(before, view)
+        Set<Ring> written = joins(before, view)
                 ? new HashSet<>(
                         List.of(before.currentRing(), before.pendingRing(), view.currentRing(), view.pendingRing()))
-                : actedOn;
+                : inUse;
         CoveredRings kept = new CoveredRings(rings.stream()
-                .filter(ring -> told.contains(ring)
+                .filter(ring -> written.contains(ring)
                         || ring.members().containsAll(view.pendingRing().members()))
                 .toList());
         for (Ring ring : List.of(view.currentRing(), view.pendingRing())) {
-            if (kept.rings().stream().anyMatch(whole -> requiresNoMore(ring, whole, view.self()))) {
+            if (kept.rings().stream().anyMatch(complete -> requiresNoMore(ring, complete, view.self()))) {
                 kept = kept.with(ring);
             }
         }

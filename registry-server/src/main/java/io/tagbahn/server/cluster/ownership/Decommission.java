@@ -29,8 +29,8 @@ public final class Decommission {
     private final LongSupplier ticker;
 
     public Decommission(
-            Ownership state, Membership membership, Replicas peers, ClusterConfig config, LongSupplier ticker) {
-        this.ownership = state;
+            Ownership ownership, Membership membership, Replicas peers, ClusterConfig config, LongSupplier ticker) {
+        this.ownership = ownership;
         this.membership = membership;
         this.peers = peers;
         this.config = config;

@@ -52,13 +52,13 @@ public final class DroppedCopies {
     /**
      * Records the result of another node's anti-entropy comparison with this one.
      *
-     * @param refusalsBefore the count of rejections when the comparison began
+     * @param rejectionsBefore the count of rejections when the comparison began
      * @param agrees true if no bucket differed
      * @param others all nodes except this one
      */
-    synchronized void compared(String other, int rank, long refusalsBefore, boolean agrees, Set<String> others) {
+    synchronized void compared(String other, int rank, long rejectionsBefore, boolean agrees, Set<String> others) {
         boolean counts = others.contains(other) && rank >= 0 && rank < ranks;
-        if (!lacking || !counts || refusalsBefore != rejections) {
+        if (!lacking || !counts || rejectionsBefore != rejections) {
             return;
         }
         Set<Integer> of = agreed.get(other);

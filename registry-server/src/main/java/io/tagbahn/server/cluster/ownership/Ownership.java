@@ -106,19 +106,19 @@ public final class Ownership {
             String self,
             Membership membership,
             ClusterConfig config,
-            LocalStore replica,
+            LocalStore local,
             Scheduler timer,
             LongSupplier ticker) {
         this.self = self;
         this.membership = membership;
         this.config = config;
-        this.local = replica;
+        this.local = local;
         this.timer = timer;
         this.ticker = ticker;
         this.coverage = Coverage.nothing(self);
         this.nextRetransferNanos = ticker.getAsLong();
         this.nextUpdateNanos = ticker.getAsLong();
-        replica.onRejection(droppedCopies::rejected);
+        local.onRejection(droppedCopies::rejected);
         view.set(ClusterView.of(self, membership.members(), config.replicas(), List.of(), List.of()));
     }
 
@@ -134,10 +134,10 @@ public final class Ownership {
      * Starts following the membership. The node stays JOINING until it is bootstrapped and the readiness condition
      * holds.
      */
-    public void start(Replicas reached, StateTransfer filling, BooleanSupplier ontologiesKnown) {
-        peers = reached;
-        stateTransfer = filling;
-        readiness = ontologiesKnown;
+    public void start(Replicas replicas, StateTransfer transfer, BooleanSupplier isReady) {
+        peers = replicas;
+        stateTransfer = transfer;
+        readiness = isReady;
         membership.onChange(this::updateLater);
         membership.onDeclaredDead(() -> later(() -> markUnconfirmed("other members declared this node dead")));
         update();
@@ -274,8 +274,8 @@ public final class Ownership {
     }
 
     /** Records the result of another node's anti-entropy comparison with this one. */
-    public void compared(String other, int rank, long refusalsBefore, boolean agrees) {
-        droppedCopies.compared(other, rank, refusalsBefore, agrees, others(view()));
+    public void compared(String other, int rank, long rejectionsBefore, boolean agrees) {
+        droppedCopies.compared(other, rank, rejectionsBefore, agrees, others(view()));
     }
 
     private Set<String> others(ClusterView of) {
@@ -396,7 +396,7 @@ public final class Ownership {
      */
     private void applyOwnershipChange(ClusterView now) {
         ownershipApplied = false;
-        long refit = ++ownershipChanges;
+        long sequence = ++ownershipChanges;
         long deadlineNanos = ticker.getAsLong() + WALK_DEADLINE.toNanos();
         CompletionStage<Void> owned = local.write(deadlineNanos, (store, at) -> {
             if (now.isAlone() || now.ownsAllForWrites()) {
@@ -407,13 +407,13 @@ public final class Ownership {
             return null;
         });
         owned.thenCompose(done -> local.walk(deadlineNanos, (store, bucket, at) -> {
-                    for (InstanceSnapshot held : store.snapshots(bucket, Optional.empty(), at)) {
-                        store.releasePosted(held.id(), at);
+                    for (InstanceSnapshot stored : store.snapshots(bucket, Optional.empty(), at)) {
+                        store.releasePosted(stored.id(), at);
                     }
                 }))
                 .whenComplete((done, error) -> {
                     if (error == null) {
-                        later(() -> onOwnershipApplied(refit));
+                        later(() -> onOwnershipApplied(sequence));
                     } else if (!closed) {
                         log.warn(
                                 "could not apply an ownership change; will retry: {}",
@@ -423,8 +423,8 @@ public final class Ownership {
                 });
     }
 
-    private synchronized void onOwnershipApplied(long refit) {
-        if (refit != ownershipChanges) {
+    private synchronized void onOwnershipApplied(long sequence) {
+        if (sequence != ownershipChanges) {
             return; // superseded by a newer view
         }
         ownershipApplied = true;
@@ -440,14 +440,14 @@ public final class Ownership {
     /**
      * Reports that state transfer has finished for a view.
      *
-     * @param filling the transfer's sequence number; ignored if a newer transfer has started
+     * @param transfer the transfer's sequence number; ignored if a newer transfer has started
      */
-    void transferFinished(ClusterView of, long filling) {
-        later(() -> completeTransfer(of, filling));
+    void transferFinished(ClusterView of, long transfer) {
+        later(() -> completeTransfer(of, transfer));
     }
 
-    private synchronized void completeTransfer(ClusterView of, long filling) {
-        boolean last = Objects.requireNonNull(stateTransfer).isLast(filling);
+    private synchronized void completeTransfer(ClusterView of, long transfer) {
+        boolean last = Objects.requireNonNull(stateTransfer).isLast(transfer);
         if (last && of.pendingRing().equals(view().pendingRing())) {
             degradeIfTooManyLost();
             coverage = coverage.or(of.transferPlacements());

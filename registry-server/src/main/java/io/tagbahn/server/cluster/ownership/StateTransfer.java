@@ -78,14 +78,14 @@ public final class StateTransfer {
 
     /** @param random jitters retries */
     public StateTransfer(
-            Ownership state,
-            LocalStore replica,
+            Ownership ownership,
+            LocalStore local,
             Replicas peers,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.ownership = state;
-        this.local = replica;
+        this.ownership = ownership;
+        this.local = local;
         this.peers = peers;
         this.timer = timer;
         this.ticker = ticker;
@@ -103,52 +103,52 @@ public final class StateTransfer {
     void start(ClusterView view) {
         Set<String> others = new LinkedHashSet<>(view.reachable().keySet());
         others.remove(view.self());
-        long mine;
+        long transfer;
         synchronized (this) {
-            mine = ++sequence;
+            transfer = ++sequence;
             target = view;
             unfinished = new LinkedHashSet<>(others);
             sources = new LinkedHashSet<>();
             incomplete = new HashSet<>();
         }
         if (others.isEmpty()) {
-            finish(view, mine);
+            finish(view, transfer);
         } else {
             timer.after(BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())), () -> {
                 long nowNanos = ticker.getAsLong();
-                others.forEach(other -> awaitSameRing(new Waiting(view, other, mine, RETRY_MIN, nowNanos)));
+                others.forEach(other -> awaitSameRing(new Waiting(view, other, transfer, RETRY_MIN, nowNanos)));
             });
         }
     }
 
     /** Starts copying, now that all nodes send this one their writes. */
-    private void copy(ClusterView view, long mine) {
+    private void copy(ClusterView view, long transfer) {
         List<String> from;
         synchronized (this) {
-            if (mine != sequence) {
+            if (transfer != sequence) {
                 return;
             }
             from = List.copyOf(sources);
             unfinished = new LinkedHashSet<>(sources);
         }
         if (from.isEmpty()) {
-            finish(view, mine);
+            finish(view, transfer);
         }
-        from.forEach(source -> page(new Page(view, source, ScanCursor.START, mine, 0)));
+        from.forEach(source -> page(new Page(view, source, ScanCursor.START, transfer, 0)));
     }
 
     /**
      * Ends a transfer whose source has left the view. The next view starts a new one, even if the source is back by
      * then.
      */
-    private synchronized void giveUp(long mine) {
-        if (mine == sequence) {
+    private synchronized void giveUp(long transfer) {
+        if (transfer == sequence) {
             target = null;
         }
     }
 
-    private boolean isSuperseded(long mine) {
-        return !isLast(mine);
+    private boolean isSuperseded(long transfer) {
+        return !isLast(transfer);
     }
 
     /**
@@ -158,25 +158,25 @@ public final class StateTransfer {
      */
     private record Waiting(ClusterView view, String other, long sequence, Duration delay, long respondedNanos) {
 
-        Waiting next(long newHeardNanos) {
+        Waiting next(long newRespondedNanos) {
             Duration twice = delay.multipliedBy(2);
             return new Waiting(
-                    view, other, sequence, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX, newHeardNanos);
+                    view, other, sequence, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX, newRespondedNanos);
         }
     }
 
     private void awaitSameRing(Waiting waiting) {
         ClusterView view = waiting.view();
         String other = waiting.other();
-        Optional<Replica> asked = peers.get(other, ownership.view());
+        Optional<Replica> peer = peers.get(other, ownership.view());
         if (isSuperseded(waiting.sequence())) {
             return;
         }
-        if (asked.isEmpty()) {
+        if (peer.isEmpty()) {
             giveUp(waiting.sequence());
             return;
         }
-        asked.get().hello(ticker.getAsLong() + PAGE_DEADLINE.toNanos()).whenComplete((node, error) -> {
+        peer.get().hello(ticker.getAsLong() + PAGE_DEADLINE.toNanos()).whenComplete((node, error) -> {
             long nowNanos = ticker.getAsLong();
             if (error == null && node.ring() == view.hash()) {
                 addSource(view, other, node, waiting.sequence());
@@ -193,9 +193,9 @@ public final class StateTransfer {
         });
     }
 
-    private void copyIfAllAgree(ClusterView view, String other, long mine) {
-        if (isDone(other, mine)) {
-            copy(view, mine);
+    private void copyIfAllAgree(ClusterView view, String other, long transfer) {
+        if (isDone(other, transfer)) {
+            copy(view, transfer);
         }
     }
 
@@ -206,8 +206,8 @@ public final class StateTransfer {
      */
     private record Page(ClusterView view, String source, ScanCursor cursor, long sequence, int failures) {
 
-        Page next(ScanCursor newPlace) {
-            return new Page(view, source, newPlace, sequence, 0);
+        Page next(ScanCursor newCursor) {
+            return new Page(view, source, newCursor, sequence, 0);
         }
 
         Page retried() {
@@ -252,13 +252,13 @@ public final class StateTransfer {
 
     private void merge(Page page, CopyPage copies) {
         ClusterView view = page.view();
-        boolean isSure = copies.node().completeRings().contains(view.hash());
-        if (!isSure) {
+        boolean isComplete = copies.node().completeRings().contains(view.hash());
+        if (!isComplete) {
             markIncomplete(page.source(), page.sequence());
         }
         local.merge(
                         copies.changes(),
-                        change -> isSure && view.homes(change.id()).contains(page.source())
+                        change -> isComplete && view.homes(change.id()).contains(page.source())
                                 ? LocalStore.Source.HOME
                                 : LocalStore.Source.HEARSAY,
                         ticker.getAsLong() + PAGE_DEADLINE.toNanos())
@@ -273,41 +273,42 @@ public final class StateTransfer {
                 });
     }
 
-    private synchronized void markIncomplete(String source, long mine) {
-        if (mine == sequence) {
+    private synchronized void markIncomplete(String source, long transfer) {
+        if (transfer == sequence) {
             incomplete.add(source);
         }
     }
 
     // ------------------------------------------------------------ dropping unconfirmed data
 
-    private void sweep(ClusterView view, long mine, int failures) {
-        Set<String> sure = new HashSet<>();
+    private void sweep(ClusterView view, long transfer, int failures) {
+        Set<String> complete = new HashSet<>();
         synchronized (this) {
-            if (mine != sequence) {
+            if (transfer != sequence) {
                 return;
             }
             if (sweeping) {
-                sure.addAll(sources);
-                sure.removeAll(incomplete);
+                complete.addAll(sources);
+                complete.removeAll(incomplete);
             }
         }
-        if (sure.isEmpty()) {
-            finish(view, mine);
+        if (complete.isEmpty()) {
+            finish(view, transfer);
             return;
         }
         local.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
-                    for (InstanceSnapshot held : store.unconfirmed(bucket, now)) {
-                        if (hasQuorum(view.pendingHomes(held.id()), sure)) {
-                            store.apply(new Change.Removal(held.id(), held.generation(), true), now);
+                    for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
+                        if (hasQuorum(view.pendingHomes(stored.id()), complete)) {
+                            store.apply(new Change.Removal(stored.id(), stored.generation(), true), now);
                         }
                     }
                 })
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        timer.after(backoff(failures), () -> sweep(view, mine, Math.min(DOUBLINGS_MAX, failures + 1)));
+                        timer.after(
+                                backoff(failures), () -> sweep(view, transfer, Math.min(DOUBLINGS_MAX, failures + 1)));
                     } else {
-                        finish(view, mine);
+                        finish(view, transfer);
                     }
                 });
     }
@@ -315,21 +316,21 @@ public final class StateTransfer {
     /**
      * Returns true if a quorum of the homes supplied complete data, and so would have sent the instance if it existed.
      */
-    private static boolean hasQuorum(Collection<String> homes, Set<String> sure) {
-        return homes.stream().filter(sure::contains).count() > homes.size() / 2;
+    private static boolean hasQuorum(Collection<String> homes, Set<String> complete) {
+        return homes.stream().filter(complete::contains).count() > homes.size() / 2;
     }
 
-    private synchronized void addSource(ClusterView view, String other, ReplicaStatus node, long mine) {
+    private synchronized void addSource(ClusterView view, String other, ReplicaStatus node, long transfer) {
         ClusterMember member = view.reachable().get(other);
         // Gossip may lag behind the other node's stage, so trust its own report.
-        if (mine == sequence && (node.bootstrapped() || member == null || member.stage() != NodeStage.JOINING)) {
+        if (transfer == sequence && (node.bootstrapped() || member == null || member.stage() != NodeStage.JOINING)) {
             sources.add(other);
         }
     }
 
     /** Marks a node as done in the current phase. Returns true if it was the last. */
-    private synchronized boolean isDone(String node, long mine) {
-        return mine == sequence && unfinished.remove(node) && unfinished.isEmpty();
+    private synchronized boolean isDone(String node, long transfer) {
+        return transfer == sequence && unfinished.remove(node) && unfinished.isEmpty();
     }
 
     /** Returns true if the transfer in progress is for the same members and rings. */
@@ -342,13 +343,13 @@ public final class StateTransfer {
     }
 
     /** Returns true if no transfer has started after the one with this number. */
-    synchronized boolean isLast(long mine) {
-        return mine == sequence;
+    synchronized boolean isLast(long transfer) {
+        return transfer == sequence;
     }
 
-    private void finish(ClusterView view, long mine) {
+    private void finish(ClusterView view, long transfer) {
         synchronized (this) {
-            if (mine != sequence) {
+            if (transfer != sequence) {
                 return;
             }
             sweeping = false;
@@ -357,6 +358,6 @@ public final class StateTransfer {
         log.info(
                 "state transfer finished; {} other nodes see this node",
                 view.reachable().size() - 1);
-        ownership.transferFinished(view, mine);
+        ownership.transferFinished(view, transfer);
     }
 }

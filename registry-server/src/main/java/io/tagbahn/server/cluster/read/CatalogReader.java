@@ -42,8 +42,8 @@ public final class CatalogReader {
     private final int charsMax;
 
     /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
-    public CatalogReader(Ownership state, Replicas peers, int charsMax) {
-        this.ownership = state;
+    public CatalogReader(Ownership ownership, Replicas peers, int charsMax) {
+        this.ownership = ownership;
         this.peers = peers;
         this.charsMax = charsMax;
     }
@@ -86,14 +86,14 @@ public final class CatalogReader {
                         LoggedChanges::node,
                         error -> false)
                 .ask()
-                .thenApply(answers -> {
+                .thenApply(responses -> {
                     Map<String, LogPosition> nodes = new TreeMap<>();
-                    answers.byNode().forEach((node, changes) -> {
-                        if (answers.complete().contains(node) && isComplete(changes.node(), ring)) {
+                    responses.byNode().forEach((node, changes) -> {
+                        if (responses.complete().contains(node) && isComplete(changes.node(), ring)) {
                             nodes.put(node, changes.next());
                         }
                     });
-                    if (answers.degraded() || !ring.isCoveredBy(nodes.keySet())) {
+                    if (responses.degraded() || !ring.isCoveredBy(nodes.keySet())) {
                         throw incomplete();
                     }
                     return new Position(view.layout(), nodes);
@@ -135,8 +135,8 @@ public final class CatalogReader {
         List<String> entries = new ArrayList<>();
         for (Map.Entry<String, EntryList> node : lists.entrySet()) {
             for (String entry : node.getValue().entries()) {
-                boolean isBehind = last.isPresent() && Utf8.ORDER.compare(entry, last.get()) > 0;
-                if (!isBehind && isAuthoritative(view, node.getKey(), entry, position)) {
+                boolean isBeyond = last.isPresent() && Utf8.ORDER.compare(entry, last.get()) > 0;
+                if (!isBeyond && isAuthoritative(view, node.getKey(), entry, position)) {
                     entries.add(entry);
                 }
             }
@@ -149,28 +149,28 @@ public final class CatalogReader {
 
     /** Sends a request to each node of a position. Returns empty if the position is no longer valid. */
     private <A> CompletionStage<Optional<Map<String, A>>> sendToAll(
-            ClusterView view, Position position, BiFunction<String, Replica, CompletionStage<A>> question) {
+            ClusterView view, Position position, BiFunction<String, Replica, CompletionStage<A>> request) {
         if (position.layout() != view.layout()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Map<String, CompletionStage<A>> asked = new LinkedHashMap<>();
+        Map<String, CompletionStage<A>> calls = new LinkedHashMap<>();
         for (String node : position.nodes().keySet()) {
             Optional<Replica> replica = peers.get(node, view);
             if (replica.isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
-            asked.put(node, question.apply(node, replica.get()));
+            calls.put(node, request.apply(node, replica.get()));
         }
-        return Futures.all(new ArrayList<>(asked.values())).thenApply(done -> {
-            Map<String, A> answers = new LinkedHashMap<>();
-            for (Map.Entry<String, CompletionStage<A>> node : asked.entrySet()) {
-                CompletableFuture<A> answer = node.getValue().toCompletableFuture();
-                if (answer.isCompletedExceptionally()) {
+        return Futures.all(new ArrayList<>(calls.values())).thenApply(done -> {
+            Map<String, A> responses = new LinkedHashMap<>();
+            for (Map.Entry<String, CompletionStage<A>> node : calls.entrySet()) {
+                CompletableFuture<A> response = node.getValue().toCompletableFuture();
+                if (response.isCompletedExceptionally()) {
                     throw incomplete();
                 }
-                answers.put(node.getKey(), answer.join());
+                responses.put(node.getKey(), response.join());
             }
-            return Optional.of(answers);
+            return Optional.of(responses);
         });
     }
 
@@ -190,15 +190,16 @@ public final class CatalogReader {
                                 limit,
                                 Duration.ZERO,
                                 deadlineNanos))
-                .thenApply(answers -> answers.flatMap(each -> merged(view, position, each, limit)));
+                .thenApply(responses -> responses.flatMap(each -> merged(view, position, each, limit)));
     }
 
-    private Optional<Part> merged(ClusterView view, Position position, Map<String, LoggedChanges> answers, int limit) {
+    private Optional<Part> merged(
+            ClusterView view, Position position, Map<String, LoggedChanges> responses, int limit) {
         Map<String, Boolean> present = new LinkedHashMap<>();
         Map<String, LogPosition> next = new TreeMap<>();
         long chars = 0;
         boolean more = false;
-        for (Map.Entry<String, LoggedChanges> node : answers.entrySet()) {
+        for (Map.Entry<String, LoggedChanges> node : responses.entrySet()) {
             LoggedChanges changes = node.getValue();
             LogPosition before = position.nodes().get(node.getKey());
             if (chars >= charsMax && before != null) {

@@ -55,13 +55,13 @@ public final class ChangeFeed implements AutoCloseable {
     private boolean closed;
 
     public ChangeFeed(
-            Ownership state,
+            Ownership ownership,
             Replicas peers,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
             Listener listener) {
-        this.ownership = state;
+        this.ownership = ownership;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
         this.timer = timer;

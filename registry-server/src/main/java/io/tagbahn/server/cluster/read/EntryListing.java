@@ -44,17 +44,17 @@ public final class EntryListing {
                         EntryList::node,
                         error -> false)
                 .ask()
-                .thenApply(answers -> merged(answers.byNode().values(), answers.degraded()));
+                .thenApply(responses -> merged(responses.byNode().values(), responses.degraded()));
     }
 
-    private EntryPage merged(Collection<EntryList> answers, boolean degraded) {
-        if (answers.size() == 1) {
-            EntryList only = answers.iterator().next();
+    private EntryPage merged(Collection<EntryList> responses, boolean degraded) {
+        if (responses.size() == 1) {
+            EntryList only = responses.iterator().next();
             return new EntryPage(only.entries(), only.more(), degraded);
         }
         PriorityQueue<Cursor> heads = new PriorityQueue<>();
         boolean more = false;
-        for (EntryList list : answers) {
+        for (EntryList list : responses) {
             more |= list.more();
             if (!list.entries().isEmpty()) {
                 heads.add(new Cursor(list.entries(), 0));
@@ -73,7 +73,7 @@ public final class EntryListing {
             }
             if (head.at() + 1 < head.entries().size()) {
                 heads.add(new Cursor(head.entries(), head.at() + 1));
-            } else if (endsEarly(answers, head.entries())) {
+            } else if (endsEarly(responses, head.entries())) {
                 // Beyond its last entry, this node may have unread ones that sort before those of others.
                 more = true;
                 break;
@@ -82,8 +82,8 @@ public final class EntryListing {
         return new EntryPage(page, more, degraded);
     }
 
-    private static boolean endsEarly(Collection<EntryList> answers, List<String> entries) {
-        return answers.stream().anyMatch(list -> list.more() && list.entries() == entries);
+    private static boolean endsEarly(Collection<EntryList> responses, List<String> entries) {
+        return responses.stream().anyMatch(list -> list.more() && list.entries() == entries);
     }
 
     private record Cursor(List<String> entries, int at) implements Comparable<Cursor> {

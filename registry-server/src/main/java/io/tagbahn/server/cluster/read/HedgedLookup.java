@@ -89,18 +89,18 @@ public final class HedgedLookup {
             ClusterView view,
             Replicas peers,
             Scheduler timer,
-            HedgeDelay times,
-            HotKeys hot,
+            HedgeDelay hedgeDelay,
+            HotKeys hotKeys,
             LongSupplier ticker,
             long deadlineNanos) {
-        this.hotKeys = hot;
+        this.hotKeys = hotKeys;
         this.entries = entries;
         this.states = new ArrayList<>(entries.size());
         this.preferred = preferred;
         this.view = view;
         this.peers = peers;
         this.timer = timer;
-        this.hedgeDelay = times;
+        this.hedgeDelay = hedgeDelay;
         this.ticker = ticker;
         this.deadlineNanos = deadlineNanos;
     }
@@ -116,12 +116,12 @@ public final class HedgedLookup {
             ClusterView view,
             Replicas peers,
             Scheduler timer,
-            HedgeDelay times,
-            HotKeys hot,
+            HedgeDelay hedgeDelay,
+            HotKeys hotKeys,
             LongSupplier ticker,
             long deadlineNanos) {
         HedgedLookup lookup =
-                new HedgedLookup(entries, preferred, view, peers, timer, times, hot, ticker, deadlineNanos);
+                new HedgedLookup(entries, preferred, view, peers, timer, hedgeDelay, hotKeys, ticker, deadlineNanos);
         lookup.start();
         return lookup.result;
     }
@@ -191,18 +191,18 @@ public final class HedgedLookup {
     }
 
     /** Asks the next owner of each of these entries, with one call per node. */
-    private void ask(List<Integer> places) {
+    private void ask(List<Integer> indexes) {
         Map<Replica, List<Integer>> byNode = new LinkedHashMap<>();
         synchronized (this) {
-            for (int place : places) {
-                EntryState of = states.get(place);
+            for (int index : indexes) {
+                EntryState of = states.get(index);
                 if (of.done) {
                     continue;
                 }
                 Replica owner = next(of);
                 if (owner != null) {
-                    byNode.computeIfAbsent(owner, node -> new ArrayList<>(places.size()))
-                            .add(place);
+                    byNode.computeIfAbsent(owner, node -> new ArrayList<>(indexes.size()))
+                            .add(index);
                     of.pending++;
                 } else if (of.pending == 0) {
                     done(of);
@@ -212,55 +212,55 @@ public final class HedgedLookup {
         byNode.forEach(this::call);
     }
 
-    private void call(Replica node, List<Integer> places) {
-        List<String> question = new ArrayList<>(places.size());
-        places.forEach(place -> question.add(entries.get(place)));
+    private void call(Replica node, List<Integer> indexes) {
+        List<String> request = new ArrayList<>(indexes.size());
+        indexes.forEach(index -> request.add(entries.get(index)));
         long begunNanos = ticker.getAsLong();
-        CompletionStage<LookupResponse<InstanceView>> call = node.lookup(question, deadlineNanos);
+        CompletionStage<LookupResponse<InstanceView>> call = node.lookup(request, deadlineNanos);
         Optional<Scheduler.Scheduled> hedge = Optional.empty();
         if (view.replicas() > 1 && !call.toCompletableFuture().isDone()) {
-            hedge = Optional.of(timer.after(hedgeDelay.hedge(), () -> ask(places)));
+            hedge = Optional.of(timer.after(hedgeDelay.hedge(), () -> ask(indexes)));
             synchronized (this) {
                 scheduled.add(hedge.get());
             }
         }
         Optional<Scheduler.Scheduled> waiting = hedge;
-        call.whenComplete((looked, error) -> {
+        call.whenComplete((response, error) -> {
             waiting.ifPresent(Scheduler.Scheduled::cancel);
             if (error == null) {
                 if (!node.id().equals(view.self())) {
                     hedgeDelay.add(ticker.getAsLong() - begunNanos);
                 }
-                onResponse(node.id(), places, looked);
+                onResponse(node.id(), indexes, response);
             } else {
-                onFailure(places);
+                onFailure(indexes);
             }
             concludeIfDone();
         });
     }
 
-    private void onResponse(String node, List<Integer> places, LookupResponse<InstanceView> looked) {
-        List<Integer> again = new ArrayList<>();
+    private void onResponse(String node, List<Integer> indexes, LookupResponse<InstanceView> response) {
+        List<Integer> retry = new ArrayList<>();
         synchronized (this) {
-            selfPreserving |= looked.node().selfPreserving();
-            for (int i = 0; i < places.size(); i++) {
-                EntryState of = states.get(places.get(i));
+            selfPreserving |= response.node().selfPreserving();
+            for (int i = 0; i < indexes.size(); i++) {
+                EntryState of = states.get(indexes.get(i));
                 of.pending--;
-                if (of.done || i >= looked.found().size()) {
+                if (of.done || i >= response.found().size()) {
                     continue;
                 }
-                LookupResponse.Found<InstanceView> found = looked.found().get(i);
+                LookupResponse.Found<InstanceView> found = response.found().get(i);
                 if (found.complete()) {
                     of.found = found.peers();
                     of.by = node;
                     done(of);
                 } else {
                     of.partial = united(of.partial, found.peers());
-                    again.add(places.get(i));
+                    retry.add(indexes.get(i));
                 }
             }
         }
-        ask(again);
+        ask(retry);
     }
 
     /** Returns the union of two partial results, with each instance once. */
@@ -279,11 +279,11 @@ public final class HedgedLookup {
         return united;
     }
 
-    private void onFailure(List<Integer> places) {
+    private void onFailure(List<Integer> indexes) {
         synchronized (this) {
-            places.forEach(place -> states.get(place).pending--);
+            indexes.forEach(index -> states.get(index).pending--);
         }
-        ask(places);
+        ask(indexes);
     }
 
     private void done(EntryState of) {
@@ -311,14 +311,14 @@ public final class HedgedLookup {
             boolean degraded = selfPreserving;
             boolean answered = states.isEmpty();
             for (EntryState of : states) {
-                List<InstanceView> whole = of.found;
+                List<InstanceView> complete = of.found;
                 List<InstanceView> part = of.partial;
-                degraded |= whole == null;
-                answered |= whole != null;
+                degraded |= complete == null;
+                answered |= complete != null;
                 if (of.by != null) {
                     by.add(of.by);
                 }
-                all.add(whole != null ? whole : part != null ? part : List.of());
+                all.add(complete != null ? complete : part != null ? part : List.of());
             }
             found = new LookupResult(all, degraded, answered, Set.copyOf(by));
         }

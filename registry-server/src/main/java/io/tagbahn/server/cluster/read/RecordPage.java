@@ -54,9 +54,9 @@ public final class RecordPage {
         this.bytesMax = bytesMax;
     }
 
-    public CopyPage from(ScanCursor place, ReplicaStatus node, RegistrationStore store, Now now) {
-        last = place.after();
-        for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
+    public CopyPage from(ScanCursor cursor, ReplicaStatus node, RegistrationStore store, Now now) {
+        last = cursor.after();
+        for (int bucket = cursor.bucket(); bucket < Buckets.COUNT; bucket++) {
             store.visitSnapshots(bucket, last, now, this::take);
             if (full) {
                 return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
@@ -67,10 +67,10 @@ public final class RecordPage {
         return new CopyPage(node, records, Optional.empty());
     }
 
-    private boolean take(InstanceSnapshot held) {
+    private boolean take(InstanceSnapshot stored) {
         full = records.size() >= limit || scanned >= SCANNED_MAX;
-        if (!full && held.home() && isResponsibleFor(held.id())) {
-            Change.RecordCopy record = ExpectedCopies.record(held);
+        if (!full && stored.home() && isResponsibleFor(stored.id())) {
+            Change.RecordCopy record = ExpectedCopies.record(stored);
             long more = BatchLimits.bytesOf(record);
             full = !records.isEmpty() && bytes + more > bytesMax;
             if (!full) {
@@ -80,7 +80,7 @@ public final class RecordPage {
         }
         if (!full) {
             scanned++;
-            last = Optional.of(held.id());
+            last = Optional.of(stored.id());
         }
         return !full;
     }

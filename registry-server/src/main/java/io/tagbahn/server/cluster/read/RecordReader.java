@@ -36,8 +36,8 @@ public final class RecordReader {
     private final Ownership ownership;
     private final Replicas peers;
 
-    public RecordReader(Ownership state, Replicas peers) {
-        this.ownership = state;
+    public RecordReader(Ownership ownership, Replicas peers) {
+        this.ownership = ownership;
         this.peers = peers;
     }
 
@@ -51,43 +51,43 @@ public final class RecordReader {
         Set<String> among = new LinkedHashSet<>(view.reachable().keySet());
         among.removeIf(node -> view.isJoining(node) && !node.equals(view.self()));
         among.removeAll(failed);
-        Map<String, CopyPage> answers = new ConcurrentHashMap<>();
+        Map<String, CopyPage> responses = new ConcurrentHashMap<>();
         Set<String> lost = ConcurrentHashMap.newKeySet();
-        List<CompletionStage<?>> asked = new ArrayList<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
         for (String node : among) {
             Optional<Replica> replica = peers.get(node, view);
             if (replica.isEmpty()) {
                 lost.add(node);
                 continue;
             }
-            asked.add(replica.get()
+            calls.add(replica.get()
                     .registrations(from, among, limit, deadlineNanos)
                     .whenComplete((copies, error) -> {
                         if (error == null) {
-                            answers.put(node, copies);
+                            responses.put(node, copies);
                         } else {
                             lost.add(node);
                         }
                     }));
         }
-        if (asked.isEmpty()) {
+        if (calls.isEmpty()) {
             return CompletableFuture.failedFuture(CatalogReader.incomplete());
         }
-        return Futures.all(asked).thenCompose(done -> {
+        return Futures.all(calls).thenCompose(done -> {
             if (!lost.isEmpty()) {
                 // Retry without the failed nodes, so that the next homes supply their records.
                 Set<String> out = new HashSet<>(failed);
                 out.addAll(lost);
                 return page(from, limit, out, deadlineNanos);
             }
-            return CompletableFuture.completedFuture(merged(view, answers, limit, failed.size()));
+            return CompletableFuture.completedFuture(merged(view, responses, limit, failed.size()));
         });
     }
 
-    private static RecordList merged(ClusterView view, Map<String, CopyPage> answers, int limit, int failed) {
+    private static RecordList merged(ClusterView view, Map<String, CopyPage> responses, int limit, int failed) {
         boolean degraded = failed >= view.homesWanted();
         Optional<ScanCursor> end = Optional.empty();
-        for (CopyPage copies : answers.values()) {
+        for (CopyPage copies : responses.values()) {
             degraded |= copies.node().selfPreserving()
                     || copies.node().ring() != view.hash()
                     || !copies.node().bootstrapped();
@@ -97,7 +97,7 @@ public final class RecordReader {
             }
         }
         Map<InstanceId, Change.RecordCopy> byId = new HashMap<>();
-        for (CopyPage copies : answers.values()) {
+        for (CopyPage copies : responses.values()) {
             for (Change change : copies.changes()) {
                 if (change instanceof Change.RecordCopy record && (end.isEmpty() || isUpTo(record, end.get()))) {
                     byId.merge(record.id(), record, RecordReader::newer);
@@ -145,21 +145,21 @@ public final class RecordReader {
      */
     public CompletionStage<Optional<Change.RecordCopy>> of(InstanceId id, long deadlineNanos) {
         ClusterView view = ownership.view();
-        List<CompletionStage<CopyPage>> asked = new ArrayList<>();
+        List<CompletionStage<CopyPage>> calls = new ArrayList<>();
         for (String home : view.homes(id)) {
-            peers.get(home, view).ifPresent(replica -> asked.add(replica.copiesOf(home, List.of(id), deadlineNanos)));
+            peers.get(home, view).ifPresent(replica -> calls.add(replica.copiesOf(home, List.of(id), deadlineNanos)));
         }
-        return Futures.all(asked).thenApply(done -> {
+        return Futures.all(calls).thenApply(done -> {
             Optional<Change.RecordCopy> newest = Optional.empty();
             long goneUpTo = 0;
             int silent = 0;
-            for (CompletionStage<CopyPage> stage : asked) {
-                CompletableFuture<CopyPage> answer = stage.toCompletableFuture();
-                if (answer.isCompletedExceptionally()) {
+            for (CompletionStage<CopyPage> stage : calls) {
+                CompletableFuture<CopyPage> response = stage.toCompletableFuture();
+                if (response.isCompletedExceptionally()) {
                     silent++;
                     continue;
                 }
-                for (Change change : answer.join().changes()) {
+                for (Change change : response.join().changes()) {
                     if (change instanceof Change.RecordCopy record) {
                         newest = Optional.of(
                                 newest.map(known -> newer(known, record)).orElse(record));
@@ -170,7 +170,7 @@ public final class RecordReader {
             }
             long gone = goneUpTo;
             Optional<Change.RecordCopy> present = newest.filter(record -> record.generation() > gone);
-            if (present.isEmpty() && gone == 0 && silent > 0 && silent == asked.size()) {
+            if (present.isEmpty() && gone == 0 && silent > 0 && silent == calls.size()) {
                 throw new NotReady(
                         "no home of instance " + id + " could be reached", Optional.of(Duration.ofSeconds(1)));
             }

@@ -51,36 +51,36 @@ public final class ScatterGather<P, A> {
     public ScatterGather(
             ClusterView view,
             PeerLookup<P> peers,
-            Function<P, CompletionStage<A>> question,
-            Function<A, ReplicaStatus> nodeOf,
+            Function<P, CompletionStage<A>> request,
+            Function<A, ReplicaStatus> statusOf,
             Predicate<Throwable> isFinal) {
         this.view = view;
         this.peers = peers;
-        this.request = question;
-        this.statusOf = nodeOf;
+        this.request = request;
+        this.statusOf = statusOf;
         this.isFinal = isFinal;
     }
 
     public CompletionStage<Responses<A>> ask() {
-        Optional<Set<String>> whole;
+        Optional<Set<String>> complete;
         Set<String> needed;
         synchronized (this) {
             if (finalError != null) {
                 return CompletableFuture.failedFuture(finalError);
             }
-            whole = completeCover();
-            needed = whole.orElseGet(
+            complete = completeCover();
+            needed = complete.orElseGet(
                     () -> view.listableRings().get(0).cover(Set.copyOf(failed)).nodes());
         }
-        List<CompletionStage<?>> asked = new ArrayList<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
         for (String node : needed) {
             Optional<P> replica = peers.get(node, view);
             if (replica.isPresent() && !hasResponded(node)) {
-                asked.add(
-                        request.apply(replica.get()).whenComplete((answer, error) -> onResponse(node, answer, error)));
+                calls.add(request.apply(replica.get())
+                        .whenComplete((response, error) -> onResponse(node, response, error)));
             }
         }
-        return asked.isEmpty() ? conclude(whole) : Futures.all(asked).thenCompose(done -> ask());
+        return calls.isEmpty() ? conclude(complete) : Futures.all(calls).thenCompose(done -> ask());
     }
 
     /**
@@ -89,13 +89,13 @@ public final class ScatterGather<P, A> {
      */
     private Optional<Set<String>> completeCover() {
         for (ClusterView.ListableRing ring : view.listableRings()) {
-            Set<String> useless = new LinkedHashSet<>(failed);
-            responses.forEach((node, answer) -> {
-                if (!statusOf.apply(answer).completeRings().contains(ring.hash())) {
-                    useless.add(node);
+            Set<String> excluded = new LinkedHashSet<>(failed);
+            responses.forEach((node, response) -> {
+                if (!statusOf.apply(response).completeRings().contains(ring.hash())) {
+                    excluded.add(node);
                 }
             });
-            ClusterView.Cover cover = ring.cover(useless);
+            ClusterView.Cover cover = ring.cover(excluded);
             if (cover.complete()) {
                 return Optional.of(cover.nodes());
             }
@@ -107,9 +107,9 @@ public final class ScatterGather<P, A> {
         return responses.containsKey(node);
     }
 
-    private synchronized void onResponse(String node, @Nullable A answer, @Nullable Throwable error) {
-        if (error == null && answer != null) {
-            responses.put(node, answer);
+    private synchronized void onResponse(String node, @Nullable A response, @Nullable Throwable error) {
+        if (error == null && response != null) {
+            responses.put(node, response);
             return;
         }
         failed.add(node);
@@ -118,15 +118,15 @@ public final class ScatterGather<P, A> {
         }
     }
 
-    private synchronized CompletionStage<Responses<A>> conclude(Optional<Set<String>> whole) {
+    private synchronized CompletionStage<Responses<A>> conclude(Optional<Set<String>> complete) {
         if (responses.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new NotReady("no other node could be reached", Optional.of(Duration.ofSeconds(1))));
         }
-        boolean degraded = whole.isEmpty()
+        boolean degraded = complete.isEmpty()
                 || responses.values().stream()
-                        .anyMatch(answer -> statusOf.apply(answer).selfPreserving());
+                        .anyMatch(response -> statusOf.apply(response).selfPreserving());
         return CompletableFuture.completedFuture(
-                new Responses<>(new LinkedHashMap<>(responses), whole.orElse(Set.of()), degraded));
+                new Responses<>(new LinkedHashMap<>(responses), complete.orElse(Set.of()), degraded));
     }
 }

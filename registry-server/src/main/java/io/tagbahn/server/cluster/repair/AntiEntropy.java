@@ -64,11 +64,12 @@ public final class AntiEntropy {
     private final LongSupplier ticker;
     private final AtomicInteger rounds = new AtomicInteger();
 
-    public AntiEntropy(Ownership state, LocalStore replica, Replicas peers, CopyTransfer copying, LongSupplier ticker) {
-        this.ownership = state;
-        this.local = replica;
+    public AntiEntropy(
+            Ownership ownership, LocalStore local, Replicas peers, CopyTransfer transfer, LongSupplier ticker) {
+        this.ownership = ownership;
+        this.local = local;
         this.peers = peers;
-        this.transfer = copying;
+        this.transfer = transfer;
         this.ticker = ticker;
     }
 
@@ -115,7 +116,7 @@ public final class AntiEntropy {
                     }
                     if (digests.hasMisplaced(bucket)) {
                         store.snapshots(bucket, Optional.empty(), now)
-                                .forEach(held -> survey(survey, view, rank, held));
+                                .forEach(stored -> survey(survey, view, rank, stored));
                     }
                     for (Tombstone gone : tombstones(store, shares, self, rank, bucket, now)) {
                         for (String home : shares.expected(gone)) {
@@ -144,18 +145,18 @@ public final class AntiEntropy {
                 });
     }
 
-    private static void survey(Survey survey, ClusterView view, int rank, InstanceSnapshot held) {
-        if (rank == 0 && !held.posted().stream().allMatch(view::ownsForWrites)) {
-            survey.strays.add(held.id());
+    private static void survey(Survey survey, ClusterView view, int rank, InstanceSnapshot stored) {
+        if (rank == 0 && !stored.posted().stream().allMatch(view::ownsForWrites)) {
+            survey.strays.add(stored.id());
         }
-        boolean first = view.expectedCopies().isHome(view.self(), rank, held.id());
-        if (first && !held.home() && survey.orphans.size() < PER_NODE_MAX) {
-            survey.orphans.add(new InstanceDigest(held.id(), held.generation(), InstanceDigest.Kind.POSTINGS, 0));
+        boolean first = view.expectedCopies().isHome(view.self(), rank, stored.id());
+        if (first && !stored.home() && survey.orphans.size() < PER_NODE_MAX) {
+            survey.orphans.add(new InstanceDigest(stored.id(), stored.generation(), InstanceDigest.Kind.POSTINGS, 0));
         } else if (rank == 0
-                && held.home()
-                && !view.pendingHomes(held.id()).contains(view.self())
+                && stored.home()
+                && !view.pendingHomes(stored.id()).contains(view.self())
                 && survey.misplaced.size() < PER_NODE_MAX) {
-            survey.misplaced.add(held);
+            survey.misplaced.add(stored);
         }
     }
 
@@ -263,7 +264,7 @@ public final class AntiEntropy {
             InstanceId id = ids.get(of++);
             Optional<Change> change = store.snapshot(id, now)
                     .filter(InstanceSnapshot::home)
-                    .map(held -> shares.shareOf(node, held))
+                    .map(stored -> shares.shareOf(node, stored))
                     .or(() -> store.deregistered(id, now).map(Tombstone::removal));
             bytes += change.map(BatchLimits::bytesOf).orElse(0L);
             change.ifPresent(changes::add);
@@ -298,17 +299,17 @@ public final class AntiEntropy {
 
     /** Asks the other homes about instances of which some node has data and this node has no record. */
     private CompletionStage<Integer> resolve(
-            ClusterView view, String holder, List<InstanceDigest> doubted, long deadlineNanos) {
-        if (doubted.isEmpty()) {
+            ClusterView view, String holder, List<InstanceDigest> orphans, long deadlineNanos) {
+        if (orphans.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
         Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
-        for (InstanceDigest holding : doubted) {
-            Set<String> homes = new LinkedHashSet<>(view.pendingHomes(holding.id()));
+        for (InstanceDigest instance : orphans) {
+            Set<String> homes = new LinkedHashSet<>(view.pendingHomes(instance.id()));
             homes.add(holder);
             homes.remove(view.self());
             homes.forEach(home ->
-                    byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(holding.id()));
+                    byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(instance.id()));
         }
         Set<String> silent = new HashSet<>();
         List<CompletionStage<?>> asked = new ArrayList<>();
@@ -326,32 +327,32 @@ public final class AntiEntropy {
             }));
         });
         return Futures.all(asked).thenCompose(done -> {
-            Set<String> unheard;
+            Set<String> unresponsive;
             synchronized (silent) {
-                unheard = Set.copyOf(silent);
+                unresponsive = Set.copyOf(silent);
             }
-            return drop(view, holder, doubted, unheard, deadlineNanos);
+            return drop(view, holder, orphans, unresponsive, deadlineNanos);
         });
     }
 
     private CompletionStage<Integer> drop(
-            ClusterView view, String holder, List<InstanceDigest> doubted, Set<String> silent, long deadlineNanos) {
+            ClusterView view, String holder, List<InstanceDigest> orphans, Set<String> silent, long deadlineNanos) {
         ExpectedCopies shares = ownership.view().expectedCopies();
         return local.write(deadlineNanos, (store, now) -> {
                     List<Change> removals = new ArrayList<>();
-                    for (InstanceDigest holding : doubted) {
-                        Optional<Tombstone> deregistered = store.deregistered(holding.id(), now);
-                        if (deregistered.isPresent() && deregistered.get().generation() >= holding.generation()) {
+                    for (InstanceDigest instance : orphans) {
+                        Optional<Tombstone> deregistered = store.deregistered(instance.id(), now);
+                        if (deregistered.isPresent() && deregistered.get().generation() >= instance.generation()) {
                             removals.add(deregistered.get().removal());
                             continue;
                         }
                         Optional<InstanceSnapshot> record =
-                                store.snapshot(holding.id(), now).filter(InstanceSnapshot::home);
+                                store.snapshot(instance.id(), now).filter(InstanceSnapshot::home);
                         if (record.isPresent()) {
                             // A record has turned up. Send the holder its share, which may be nothing.
                             removals.add(shares.shareOf(holder, record.get()));
-                        } else if (hasQuorum(view.pendingHomes(holding.id()), silent)) {
-                            removals.add(new Change.Removal(holding.id(), holding.generation(), true));
+                        } else if (hasQuorum(view.pendingHomes(instance.id()), silent)) {
+                            removals.add(new Change.Removal(instance.id(), instance.generation(), true));
                         }
                     }
                     return removals;
@@ -369,11 +370,11 @@ public final class AntiEntropy {
 
     // ------------------------------------------------------------ misplaced records
 
-    private static void count(List<Change> told, ApplyResponse applied, Map<InstanceId, Integer> taken) {
+    private static void count(List<Change> delivered, ApplyResponse applied, Map<InstanceId, Integer> taken) {
         synchronized (taken) {
             for (int i = 0; i < applied.outcomes().size(); i++) {
                 if (applied.outcomes().get(i).kind() != ApplyOutcome.Kind.REFUSED) {
-                    taken.merge(told.get(i).id(), 1, Integer::sum);
+                    taken.merge(delivered.get(i).id(), 1, Integer::sum);
                 }
             }
         }
@@ -381,26 +382,26 @@ public final class AntiEntropy {
 
     private CompletionStage<Integer> moveHome(ClusterView view, List<InstanceSnapshot> misplaced, long deadlineNanos) {
         Map<String, List<Change>> byHome = new LinkedHashMap<>();
-        for (InstanceSnapshot held : misplaced) {
-            for (String home : view.pendingHomes(held.id())) {
-                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(ExpectedCopies.record(held));
+        for (InstanceSnapshot stored : misplaced) {
+            for (String home : view.pendingHomes(stored.id())) {
+                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(ExpectedCopies.record(stored));
             }
         }
         Map<InstanceId, Integer> taken = new HashMap<>();
         List<CompletionStage<?>> sent = new ArrayList<>();
         byHome.forEach((home, changes) -> peers.get(home, view)
-                .ifPresent(peer -> sent.add(transfer.send(peer, changes, deadlineNanos, (told, applied) -> {
-                    count(told, applied, taken);
+                .ifPresent(peer -> sent.add(transfer.send(peer, changes, deadlineNanos, (delivered, applied) -> {
+                    count(delivered, applied, taken);
                     return CompletableFuture.completedFuture(null);
                 }))));
         return Futures.all(sent)
                 .thenCompose(done -> local.write(deadlineNanos, (store, now) -> {
                     int moved = 0;
                     synchronized (taken) {
-                        for (InstanceSnapshot held : misplaced) {
-                            if (taken.getOrDefault(held.id(), 0)
-                                    > view.pendingHomes(held.id()).size() / 2) {
-                                store.releaseHome(new LeaseRef(held.id(), held.generation()), now);
+                        for (InstanceSnapshot stored : misplaced) {
+                            if (taken.getOrDefault(stored.id(), 0)
+                                    > view.pendingHomes(stored.id()).size() / 2) {
+                                store.releaseHome(new LeaseRef(stored.id(), stored.generation()), now);
                                 moved++;
                             }
                         }

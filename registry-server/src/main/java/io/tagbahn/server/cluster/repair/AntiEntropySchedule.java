@@ -42,8 +42,8 @@ public final class AntiEntropySchedule {
      * @param random jitters the interval by a factor of 0.5 to 1.5, so that nodes started together do not repair
      *     together
      */
-    public AntiEntropySchedule(AntiEntropy repairer, Duration interval, Scheduler timer, RandomGenerator random) {
-        this.antiEntropy = repairer;
+    public AntiEntropySchedule(AntiEntropy antiEntropy, Duration interval, Scheduler timer, RandomGenerator random) {
+        this.antiEntropy = antiEntropy;
         this.interval = interval;
         this.timer = timer;
         this.random = random;

@@ -47,33 +47,33 @@ public final class CopyPages {
     public record Request(
             String self, String requester, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
 
-        private Optional<Change> copy(InstanceSnapshot held) {
-            boolean home = held.home() && view.homes(held.id()).contains(self);
-            return shares.copyFor(requester, held, home, view::ownsForWrites);
+        private Optional<Change> copy(InstanceSnapshot stored) {
+            boolean home = stored.home() && view.homes(stored.id()).contains(self);
+            return shares.copyFor(requester, stored, home, view::ownsForWrites);
         }
     }
 
-    private CopyPages(Request asked, RegistrationStore store, Now now) {
-        this.request = asked;
+    private CopyPages(Request request, RegistrationStore store, Now now) {
+        this.request = request;
         this.store = store;
         this.now = now;
     }
 
     /** Returns a page of everything the requester should have, from a cursor. */
-    public static CopyPage page(Request asked, ScanCursor from, RegistrationStore store, Now now) {
-        return new CopyPages(asked, store, now).from(from);
+    public static CopyPage page(Request request, ScanCursor from, RegistrationStore store, Now now) {
+        return new CopyPages(request, store, now).from(from);
     }
 
     /**
      * Returns the requester's share of these instances. If the page ends early, its cursor names the last one covered.
      */
-    public static CopyPage of(Request asked, List<InstanceId> ids, RegistrationStore store, Now now) {
-        return new CopyPages(asked, store, now).of(ids);
+    public static CopyPage of(Request request, List<InstanceId> ids, RegistrationStore store, Now now) {
+        return new CopyPages(request, store, now).of(ids);
     }
 
-    private CopyPage from(ScanCursor place) {
-        Optional<InstanceId> after = place.after();
-        for (int bucket = place.bucket(); bucket < Buckets.COUNT; bucket++) {
+    private CopyPage from(ScanCursor cursor) {
+        Optional<InstanceId> after = cursor.after();
+        for (int bucket = cursor.bucket(); bucket < Buckets.COUNT; bucket++) {
             if (isFull()) {
                 return toPage(Optional.of(new ScanCursor(bucket, after)));
             }
@@ -99,12 +99,12 @@ public final class CopyPages {
         }
         List<InstanceId> taken = new ArrayList<>();
         boolean[] stopped = new boolean[1];
-        store.visitSnapshots(bucket, after, now, held -> {
+        store.visitSnapshots(bucket, after, now, stored -> {
             boolean first = before == 0 && taken.isEmpty();
-            stopped[0] = !(first || !isFull()) || !take(request.copy(held), first);
+            stopped[0] = !(first || !isFull()) || !take(request.copy(stored), first);
             if (!stopped[0]) {
-                taken.add(held.id());
-                scanned += 1 + Math.max(held.entries().size(), held.posted().size());
+                taken.add(stored.id());
+                scanned += 1 + Math.max(stored.entries().size(), stored.posted().size());
             }
             return !stopped[0];
         });
@@ -121,18 +121,18 @@ public final class CopyPages {
     private CopyPage of(List<InstanceId> ids) {
         Optional<InstanceId> last = Optional.empty();
         for (InstanceId id : ids) {
-            Optional<InstanceSnapshot> held = store.snapshot(id, now);
-            Optional<Change> copy = held.isPresent()
-                    ? request.copy(held.get())
+            Optional<InstanceSnapshot> stored = store.snapshot(id, now);
+            Optional<Change> copy = stored.isPresent()
+                    ? request.copy(stored.get())
                     : store.deregistered(id, now).map(Tombstone::removal);
             if (last.isPresent() && (isFull() || !take(copy, changes.isEmpty()))) {
-                return toPage(last.map(behind -> new ScanCursor(Buckets.of(behind), Optional.of(behind))));
+                return toPage(last.map(lastId -> new ScanCursor(Buckets.of(lastId), Optional.of(lastId))));
             }
             if (last.isEmpty()) {
                 take(copy, true);
             }
             scanned += 1
-                    + held.map(here -> Math.max(
+                    + stored.map(here -> Math.max(
                                     here.entries().size(), here.posted().size()))
                             .orElse(0);
             last = Optional.of(id);
@@ -145,11 +145,11 @@ public final class CopyPages {
     }
 
     /** Adds the copy, if any. Returns false if it does not fit. */
-    private boolean take(Optional<Change> copy, boolean whateverItTakes) {
+    private boolean take(Optional<Change> copy, boolean force) {
         if (copy.isEmpty()) {
             return true;
         }
-        boolean fits = whateverItTakes || bytes + BatchLimits.bytesOf(copy.get()) <= request.bytesMax();
+        boolean fits = force || bytes + BatchLimits.bytesOf(copy.get()) <= request.bytesMax();
         if (fits) {
             add(copy.get());
         }

@@ -37,31 +37,31 @@ public final class CopyTransfer {
     /**
      * Fetches from one node the share that {@code node} should have of these instances.
      *
-     * @param taking handles each page before the next is requested
+     * @param onPage handles each page before the next is requested
      */
     public CompletionStage<Void> fetch(
             Replica from,
             String node,
             List<InstanceId> ids,
             long deadlineNanos,
-            Function<CopyPage, CompletionStage<?>> taking) {
+            Function<CopyPage, CompletionStage<?>> onPage) {
         if (ids.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         List<InstanceId> batch = BatchLimits.first(ids, IDS_MAX, bytesMax, BatchLimits::bytesOf);
         return from.copiesOf(node, batch, deadlineNanos).thenCompose(copies -> {
             int answered = covered(from, batch, copies);
-            return taking.apply(copies)
-                    .thenCompose(taken -> fetch(from, node, ids.subList(answered, ids.size()), deadlineNanos, taking));
+            return onPage.apply(copies)
+                    .thenCompose(taken -> fetch(from, node, ids.subList(answered, ids.size()), deadlineNanos, onPage));
         });
     }
 
     /** Returns how many of the requested instances the page covers, at least one. */
-    private static int covered(Replica from, List<InstanceId> asked, CopyPage copies) {
+    private static int covered(Replica from, List<InstanceId> requested, CopyPage copies) {
         if (copies.next().isEmpty()) {
-            return asked.size();
+            return requested.size();
         }
-        int last = copies.next().get().after().map(asked::indexOf).orElse(-1);
+        int last = copies.next().get().after().map(requested::indexOf).orElse(-1);
         if (last < 0) {
             throw new RegistryFault("node " + from.id() + " returned a cursor for an instance that was not requested");
         }
@@ -71,20 +71,20 @@ public final class CopyTransfer {
     /**
      * Sends changes and returns how many.
      *
-     * @param heeding handles the response to each message before the next is sent
+     * @param onResponse handles the response to each message before the next is sent
      */
     CompletionStage<Integer> send(
             Replica to,
             List<? extends Change> changes,
             long deadlineNanos,
-            BiFunction<List<Change>, ApplyResponse, CompletionStage<?>> heeding) {
+            BiFunction<List<Change>, ApplyResponse, CompletionStage<?>> onResponse) {
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
         List<Change> batch = List.copyOf(BatchLimits.first(changes, CHANGES_MAX, bytesMax, BatchLimits::bytesOf));
         return to.apply(batch, deadlineNanos)
-                .thenCompose(applied -> heeding.apply(batch, applied))
-                .thenCompose(done -> send(to, changes.subList(batch.size(), changes.size()), deadlineNanos, heeding))
+                .thenCompose(applied -> onResponse.apply(batch, applied))
+                .thenCompose(done -> send(to, changes.subList(batch.size(), changes.size()), deadlineNanos, onResponse))
                 .thenApply(count -> count + batch.size());
     }
 }

@@ -41,9 +41,14 @@ public final class HintedHandoff {
     private volatile boolean closed;
 
     public HintedHandoff(
-            Hints hints, Ownership state, Replicas peers, ClusterConfig config, Scheduler timer, LongSupplier ticker) {
+            Hints hints,
+            Ownership ownership,
+            Replicas peers,
+            ClusterConfig config,
+            Scheduler timer,
+            LongSupplier ticker) {
         this.hints = hints;
-        this.ownership = state;
+        this.ownership = ownership;
         this.peers = peers;
         this.config = config;
         this.timer = timer;

@@ -80,32 +80,32 @@ public final class LocalStore implements AutoCloseable {
     /** @param writesQueuedMax capacity of the write queue; further writes are rejected */
     public LocalStore(
             StoreLimits limits,
-            LeaseTerms terms,
+            LeaseTerms leaseLimits,
             int writesQueuedMax,
             LongSupplier ticker,
             InstantSource clock,
-            List<OperatorStatus> keptStatuses,
-            StatusOverrideStore keeper) {
+            List<OperatorStatus> persisted,
+            StatusOverrideStore overrides) {
         this(
-                new RegistrationStore(limits, terms, SelfPreservationConfig.of(terms)),
+                new RegistrationStore(limits, leaseLimits, SelfPreservationConfig.of(leaseLimits)),
                 tick -> new WriteQueue(writesQueuedMax, ticker, clock, tick),
                 new Now(ticker.getAsLong(), clock.millis()),
-                keptStatuses,
-                keeper);
+                persisted,
+                overrides);
     }
 
     public LocalStore(
             RegistrationStore store,
             Function<StoreWriter.Tick, StoreWriter> writer,
             Now now,
-            List<OperatorStatus> keptStatuses,
-            StatusOverrideStore keeper) {
+            List<OperatorStatus> persisted,
+            StatusOverrideStore overrides) {
         this.store = store;
-        this.overrides = keeper;
+        this.overrides = overrides;
         this.writes = writer.apply(this::tick);
         this.persistedNanos = now.nanos();
         this.reportedNanos = persistedNanos - REPORT_INTERVAL.toNanos();
-        store.restore(keptStatuses, now);
+        store.restore(persisted, now);
         this.persistedVersion = store.operatorStatusesVersion();
     }
 
@@ -126,7 +126,7 @@ public final class LocalStore implements AutoCloseable {
                 command.instance().id(),
                 command.tags().size(),
                 deadlineNanos,
-                (held, now) -> held.register(command, now));
+                (locked, now) -> locked.register(command, now));
     }
 
     /** Queues {@link RegistrationStore#heartbeat}. */
@@ -137,12 +137,12 @@ public final class LocalStore implements AutoCloseable {
 
     /** Queues {@link RegistrationStore#deregister}. */
     public CompletionStage<DeregisterResult> deregister(LeaseRef lease, long deadlineNanos) {
-        return write(lease.instanceId(), 0, deadlineNanos, (held, now) -> held.deregister(lease, now));
+        return write(lease.instanceId(), 0, deadlineNanos, (locked, now) -> locked.deregister(lease, now));
     }
 
     /** Queues {@link RegistrationStore#setStatus}. Completes once the override is persisted. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return setStatus(id, status, reason, deadlineNanos, now -> null).thenAccept(held -> {});
+        return setStatus(id, status, reason, deadlineNanos, now -> null).thenAccept(locked -> {});
     }
 
     private <T> CompletionStage<T> setStatus(
@@ -276,8 +276,8 @@ public final class LocalStore implements AutoCloseable {
     // ------------------------------------------------------------ reads
 
     /** Passes the instances under an entry to the consumer, without locking. */
-    public boolean forEachInstance(String entry, Consumer<? super InstanceView> peers) {
-        return store.forEachAvailable(entry, peers);
+    public boolean forEachInstance(String entry, Consumer<? super InstanceView> instances) {
+        return store.forEachAvailable(entry, instances);
     }
 
     /** Returns true if any instance is posted under the entry. */

@@ -46,7 +46,7 @@ public interface Replica {
     CompletionStage<ReplicaStatus> hello(long deadlineNanos);
 
     /** Applies a write as primary, the first phase of a write. The caller must replicate the result. */
-    CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos);
+    CompletionStage<WriteResponse> applyAsPrimary(WriteRequest request, long deadlineNanos);
 
     /** Merges replicated changes, each independently. */
     CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos);
@@ -65,16 +65,16 @@ public interface Replica {
      * Returns a page of the records whose first home, among the given nodes, this node is, ordered by bucket and
      * instance id.
      */
-    CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos);
+    CompletionStage<CopyPage> registrations(ScanCursor cursor, Set<String> among, int limit, long deadlineNanos);
 
     /** Returns a page of the data that the requesting node should have, for state transfer. */
-    CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos);
+    CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos);
 
     /** Returns the share that {@code node} should have of these instances. */
     CompletionStage<CopyPage> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);
 
     /** Compares bucket hashes for anti-entropy, over the instances whose home of this rank the requester is. */
-    CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos);
+    CompletionStage<CompareResponse> compare(String requester, int rank, long[] buckets, long deadlineNanos);
 
     /**
      * Reads the node's change log from a position. If there are no changes yet, waits for some (a long poll).

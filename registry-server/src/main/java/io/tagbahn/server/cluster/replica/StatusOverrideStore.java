@@ -13,5 +13,5 @@ public interface StatusOverrideStore {
      *
      * @return completes once these or newer ones are durable; fails if they could not be written
      */
-    CompletionStage<Void> save(List<OperatorStatus> words);
+    CompletionStage<Void> save(List<OperatorStatus> overrides);
 }

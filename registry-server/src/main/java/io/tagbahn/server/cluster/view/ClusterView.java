@@ -80,15 +80,15 @@ public final class ClusterView {
          *
          * @param excluded nodes to exclude
          */
-        public Cover cover(Set<String> useless) {
+        public Cover cover(Set<String> excluded) {
             Cover last = known;
-            if (last != null && last.excluded().equals(useless)) {
+            if (last != null && last.excluded().equals(excluded)) {
                 return last;
             }
             Set<String> usable = new LinkedHashSet<>(reachable.keySet());
-            usable.removeAll(useless);
+            usable.removeAll(excluded);
             Cover made =
-                    new Cover(Set.copyOf(useless), placement.cover(usable, Set.of(self)), placement.coversAll(usable));
+                    new Cover(Set.copyOf(excluded), placement.cover(usable, Set.of(self)), placement.coversAll(usable));
             known = made;
             return made;
         }
@@ -113,53 +113,53 @@ public final class ClusterView {
             List<Ring> recent,
             List<Ring> past,
             @Nullable ClusterView before) {
-        Ring likeNext = before == null ? Ring.empty() : before.pendingRing();
-        Ring likeRead = before == null ? Ring.empty() : before.currentRing();
+        Ring previousPending = before == null ? Ring.empty() : before.pendingRing();
+        Ring previousCurrent = before == null ? Ring.empty() : before.currentRing();
         this.self = self;
         this.reachable = new LinkedHashMap<>();
-        List<RingMember> onNext = new ArrayList<>();
-        List<RingMember> onRead = new ArrayList<>();
-        boolean filling = all.stream().anyMatch(member -> member.isReachable() && member.stage() == NodeStage.JOINING);
+        List<RingMember> onPending = new ArrayList<>();
+        List<RingMember> onCurrent = new ArrayList<>();
+        boolean joining = all.stream().anyMatch(member -> member.isReachable() && member.stage() == NodeStage.JOINING);
         for (ClusterMember member : all) {
             if (member.isReachable()) {
                 reachable.put(member.id(), member);
                 if (member.stage() != NodeStage.LEAVING) {
-                    onNext.add(member.onRing());
+                    onPending.add(member.onRing());
                 }
-                if (member.stage() != NodeStage.JOINING && !(filling && member.stage() == NodeStage.FILLED)) {
-                    onRead.add(member.onRing());
+                if (member.stage() != NodeStage.JOINING && !(joining && member.stage() == NodeStage.FILLED)) {
+                    onCurrent.add(member.onRing());
                 }
             }
         }
-        Ring nextRing = likeNext.withMembers(onNext.isEmpty() ? onRead : onNext);
-        List<RingMember> readers = onRead.isEmpty() ? onNext : onRead;
-        Ring readRing = likeRead.isOf(readers) ? likeRead : nextRing.withMembers(readers);
-        this.pending = new Placement(nextRing, replicas);
-        this.current = readRing.equals(nextRing) ? pending : new Placement(readRing, replicas);
-        this.pendingHomes = new Placement(nextRing, HOMES);
-        Set<Ring> rings = new LinkedHashSet<>(List.of(nextRing, readRing));
+        Ring pendingRing = previousPending.withMembers(onPending.isEmpty() ? onCurrent : onPending);
+        List<RingMember> readers = onCurrent.isEmpty() ? onPending : onCurrent;
+        Ring currentRing = previousCurrent.isOf(readers) ? previousCurrent : pendingRing.withMembers(readers);
+        this.pending = new Placement(pendingRing, replicas);
+        this.current = currentRing.equals(pendingRing) ? pending : new Placement(currentRing, replicas);
+        this.pendingHomes = new Placement(pendingRing, HOMES);
+        Set<Ring> rings = new LinkedHashSet<>(List.of(pendingRing, currentRing));
         rings.addAll(recent);
-        this.currentHomes = readRing.equals(nextRing) ? pendingHomes : new Placement(readRing, HOMES);
+        this.currentHomes = currentRing.equals(pendingRing) ? pendingHomes : new Placement(currentRing, HOMES);
         this.writeRings = rings;
         this.listableRings = new ArrayList<>();
         listableRings.add(new ListableRing(current));
         for (Ring ring : past) {
-            if (!ring.isEmpty() && !ring.equals(readRing)) {
+            if (!ring.isEmpty() && !ring.equals(currentRing)) {
                 listableRings.add(new ListableRing(new Placement(ring, replicas)));
             }
         }
         this.writeOwners = rings.stream()
-                .map(ring -> ring.equals(nextRing) ? pending : new Placement(ring, replicas))
+                .map(ring -> ring.equals(pendingRing) ? pending : new Placement(ring, replicas))
                 .toList();
         this.writeHomes = rings.stream()
-                .map(ring -> ring.equals(nextRing)
+                .map(ring -> ring.equals(pendingRing)
                         ? pendingHomes
-                        : ring.equals(readRing) ? currentHomes : new Placement(ring, HOMES))
+                        : ring.equals(currentRing) ? currentHomes : new Placement(ring, HOMES))
                 .toList();
         this.all = List.copyOf(all);
-        this.hash = hashOf(nextRing);
-        this.hasJoiningMembers = filling;
-        this.digests = before != null && nextRing.equals(likeNext)
+        this.hash = hashOf(pendingRing);
+        this.hasJoiningMembers = joining;
+        this.digests = before != null && pendingRing.equals(previousPending)
                 ? before.digests
                 : new Digests(self, expectedCopiesBy(this::pendingHomes, this::pendingOwners));
     }

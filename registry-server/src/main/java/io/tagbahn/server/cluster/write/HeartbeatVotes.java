@@ -33,16 +33,16 @@ final class HeartbeatVotes {
     /** Instances that one home has and another lacks. */
     record Repair(String from, String to, List<InstanceId> ids) {}
 
-    synchronized void count(String home, List<LeaseRef> asked, RenewResponse said) {
-        Set<LeaseRef> unknown = Set.copyOf(said.result().unknown());
-        Set<LeaseRef> superseded = Set.copyOf(said.result().superseded());
-        for (LeaseRef lease : asked) {
+    synchronized void count(String home, List<LeaseRef> requested, RenewResponse response) {
+        Set<LeaseRef> unknown = Set.copyOf(response.result().unknown());
+        Set<LeaseRef> superseded = Set.copyOf(response.result().superseded());
+        for (LeaseRef lease : requested) {
             Votes of = votes.computeIfAbsent(lease, unused -> new Votes());
             if (superseded.contains(lease)) {
                 of.superseded = true;
             } else if (unknown.contains(lease)) {
                 of.lacking.add(home);
-                of.unknown |= said.node().bootstrapped();
+                of.unknown |= response.node().bootstrapped();
             } else {
                 of.renewed.add(home);
             }

@@ -40,14 +40,14 @@ public final class LeaseExpiry {
     private final LongSupplier ticker;
 
     public LeaseExpiry(
-            LocalStore replica,
-            Ownership state,
+            LocalStore local,
+            Ownership ownership,
             Replicas peers,
             Hints hints,
             Duration peerTimeout,
             LongSupplier ticker) {
-        this.local = replica;
-        this.ownership = state;
+        this.local = local;
+        this.ownership = ownership;
         this.peers = peers;
         this.hints = hints;
         this.peerTimeout = peerTimeout;
@@ -65,11 +65,11 @@ public final class LeaseExpiry {
 
     private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {
         Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
-        for (InstanceSnapshot held : ending) {
-            for (String home : view.homes(held.id())) {
+        for (InstanceSnapshot stored : ending) {
+            for (String home : view.homes(stored.id())) {
                 if (!home.equals(view.self())) {
                     byHome.computeIfAbsent(home, node -> new ArrayList<>())
-                            .add(new LeaseRef(held.id(), held.generation()));
+                            .add(new LeaseRef(stored.id(), stored.generation()));
                 }
             }
         }
@@ -93,17 +93,17 @@ public final class LeaseExpiry {
 
     private void sendRemovals(ClusterView view, List<InstanceSnapshot> ended) {
         Map<String, List<Change>> byNode = new LinkedHashMap<>();
-        for (InstanceSnapshot held : ended) {
+        for (InstanceSnapshot stored : ended) {
             Set<String> nodes = new LinkedHashSet<>();
-            held.entries().forEach(entry -> nodes.addAll(view.writeOwners(entry)));
+            stored.entries().forEach(entry -> nodes.addAll(view.writeOwners(entry)));
             nodes.remove(view.self());
-            Change removal = new Change.Removal(held.id(), held.generation(), true);
+            Change removal = new Change.Removal(stored.id(), stored.generation(), true);
             nodes.forEach(node ->
                     byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(removal));
         }
         long nowNanos = ticker.getAsLong();
         byNode.forEach((node, removals) -> {
-            Optional<Replica> peer = peers.get(node, view).filter(replicaThere -> !replicaThere.isStalled());
+            Optional<Replica> peer = peers.get(node, view).filter(candidate -> !candidate.isStalled());
             if (peer.isEmpty()) {
                 removals.forEach(removal -> hints.add(node, removal, nowNanos));
                 return;

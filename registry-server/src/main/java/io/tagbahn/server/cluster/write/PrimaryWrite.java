@@ -45,19 +45,19 @@ final class PrimaryWrite {
     private int notFound;
 
     private PrimaryWrite(
-            List<Replica> homes, WriteRequest decision, long deadlineNanos, Duration timeout, LongSupplier ticker) {
+            List<Replica> homes, WriteRequest request, long deadlineNanos, Duration timeout, LongSupplier ticker) {
         this.homes = homes;
-        this.request = decision;
+        this.request = request;
         this.deadlineNanos = deadlineNanos;
         this.timeoutNanos = timeout.toNanos();
         this.ticker = ticker;
     }
 
     static CompletionStage<Result> apply(
-            List<Replica> homes, WriteRequest decision, long deadlineNanos, Duration timeout, LongSupplier ticker) {
-        PrimaryWrite decider = new PrimaryWrite(homes, decision, deadlineNanos, timeout, ticker);
-        decider.tryHome(0);
-        return decider.result;
+            List<Replica> homes, WriteRequest request, long deadlineNanos, Duration timeout, LongSupplier ticker) {
+        PrimaryWrite write = new PrimaryWrite(homes, request, deadlineNanos, timeout, ticker);
+        write.tryHome(0);
+        return write.result;
     }
 
     private void tryHome(int index) {
@@ -68,11 +68,11 @@ final class PrimaryWrite {
         }
         Replica home = homes.get(index);
         long untilNanos = Math.min(deadlineNanos - nowNanos, timeoutNanos) + nowNanos;
-        home.applyAsPrimary(request, untilNanos).whenComplete((decided, error) -> {
+        home.applyAsPrimary(request, untilNanos).whenComplete((response, error) -> {
             if (error == null) {
-                onResponse(new Result(home, decided), index);
-            } else if (Futures.cause(error) instanceof RegistryException refusal) {
-                onError(refusal, index);
+                onResponse(new Result(home, response), index);
+            } else if (Futures.cause(error) instanceof RegistryException cause) {
+                onError(cause, index);
             } else {
                 result.completeExceptionally(error);
             }
@@ -81,9 +81,9 @@ final class PrimaryWrite {
 
     private void onResponse(Result next, int index) {
         answered++;
-        boolean goOn = request instanceof WriteRequest.Deregistration
+        boolean tryNext = request instanceof WriteRequest.Deregistration
                 && !next.response().known();
-        if (!goOn) {
+        if (!tryNext) {
             result.complete(next);
             return;
         }
@@ -94,20 +94,20 @@ final class PrimaryWrite {
         tryHome(index + 1);
     }
 
-    private void onError(RegistryException refusal, int index) {
-        if (refusal instanceof NotFound) {
+    private void onError(RegistryException cause, int index) {
+        if (cause instanceof NotFound) {
             notFound++;
-        } else if (refusal instanceof Unreachable
-                || refusal instanceof OutcomeUnknown
-                || refusal instanceof NotReady
-                || refusal instanceof Overloaded
-                || refusal instanceof RegistryFault) {
+        } else if (cause instanceof Unreachable
+                || cause instanceof OutcomeUnknown
+                || cause instanceof NotReady
+                || cause instanceof Overloaded
+                || cause instanceof RegistryFault) {
             RegistryException before = failure;
-            if (before == null || refusal instanceof OutcomeUnknown) {
-                failure = refusal;
+            if (before == null || cause instanceof OutcomeUnknown) {
+                failure = cause;
             }
         } else {
-            result.completeExceptionally(refusal); // a conflict or an invalid request, which another home would not
+            result.completeExceptionally(cause); // a conflict or an invalid request, which another home would not
             // change
             return;
         }

@@ -36,16 +36,16 @@ final class RegistrationWrite {
     private final WriteFanOut fanOut;
     private final Primary primary;
 
-    RegistrationWrite(Replicas peers, WriteFanOut telling, Primary decision) {
+    RegistrationWrite(Replicas peers, WriteFanOut fanOut, Primary primary) {
         this.peers = peers;
-        this.fanOut = telling;
-        this.primary = decision;
+        this.fanOut = fanOut;
+        this.primary = primary;
     }
 
     /** Runs the first phase of a write. */
     @FunctionalInterface
     interface Primary {
-        CompletionStage<PrimaryWrite.Result> apply(ClusterView view, WriteRequest decision, long deadlineNanos);
+        CompletionStage<PrimaryWrite.Result> apply(ClusterView view, WriteRequest request, long deadlineNanos);
     }
 
     /**
@@ -78,23 +78,23 @@ final class RegistrationWrite {
     /** Executes a registration whose generation is fixed. */
     CompletionStage<WriteResult> register(ClusterView view, RegisterCommand command, long deadlineNanos, Raise raise) {
         return primary.apply(view, new WriteRequest.Registration(command), deadlineNanos)
-                .handle((verdict, error) -> error == null
-                        ? replicate(view, command, verdict, deadlineNanos, raise)
+                .handle((applied, error) -> error == null
+                        ? replicate(view, command, applied, deadlineNanos, raise)
                         : onRejected(view, command, error, deadlineNanos, raise))
                 .thenCompose(Function.identity());
     }
 
     private CompletionStage<WriteResult> replicate(
-            ClusterView view, RegisterCommand command, PrimaryWrite.Result verdict, long deadlineNanos, Raise raise) {
-        return fanOut.replicate(view, verdict, deadlineNanos).thenCompose(told -> {
-            if (told.newer().isPresent()) {
-                return resolveConflict(view, command, verdict, told, deadlineNanos, raise);
+            ClusterView view, RegisterCommand command, PrimaryWrite.Result applied, long deadlineNanos, Raise raise) {
+        return fanOut.replicate(view, applied, deadlineNanos).thenCompose(acks -> {
+            if (acks.newer().isPresent()) {
+                return resolveConflict(view, command, applied, acks, deadlineNanos, raise);
             }
-            WriteResponse decided = verdict.response();
+            WriteResponse onPrimary = applied.response();
             return CompletableFuture.completedFuture(new WriteResult(
-                    decided.generation(),
-                    Duration.ofMillis(decided.record().orElseThrow().leaseMillis()),
-                    Math.min(told.homes(), view.homesWanted()),
+                    onPrimary.generation(),
+                    Duration.ofMillis(onPrimary.record().orElseThrow().leaseMillis()),
+                    Math.min(acks.homes(), view.homesWanted()),
                     view.homesWanted()));
         });
     }
@@ -111,16 +111,16 @@ final class RegistrationWrite {
     private CompletionStage<WriteResult> resolveConflict(
             ClusterView view,
             RegisterCommand command,
-            PrimaryWrite.Result verdict,
-            WriteFanOut.Acks told,
+            PrimaryWrite.Result applied,
+            WriteFanOut.Acks acks,
             long deadlineNanos,
             Raise raise) {
         InstanceId id = command.instance().id();
-        String by = verdict.primary().id();
-        return fetch(view, by, by, id, deadlineNanos).thenCompose(decided -> {
-            for (Change change : decided) {
+        String by = applied.primary().id();
+        return fetch(view, by, by, id, deadlineNanos).thenCompose(onPrimary -> {
+            for (Change change : onPrimary) {
                 if (change instanceof Change.RecordCopy record
-                        && record.generation() >= told.newest()
+                        && record.generation() >= acks.newest()
                         && contains(record, command)) {
                     // The primary has applied a later write on top of this one, and that write replicated first.
                     return CompletableFuture.completedFuture(new WriteResult(
@@ -130,23 +130,23 @@ final class RegistrationWrite {
                             view.homesWanted()));
                 }
             }
-            return fetch(view, told.newer().orElseThrow(), by, id, deadlineNanos)
-                    .thenCompose(better -> rollBack(view, verdict.response(), better, deadlineNanos))
+            return fetch(view, acks.newer().orElseThrow(), by, id, deadlineNanos)
+                    .thenCompose(newer -> rollBack(view, applied.response(), newer, deadlineNanos))
                     .thenCompose(done -> raise.left() > 0
-                            ? register(view, raise.above(command, told.newest()), deadlineNanos, raise.next())
+                            ? register(view, raise.above(command, acks.newest()), deadlineNanos, raise.next())
                             : CompletableFuture.failedFuture(new StaleGeneration(
-                                    "instance " + id + " is known up to generation " + told.newest()
+                                    "instance " + id + " is known up to generation " + acks.newest()
                                             + ", got generation "
-                                            + verdict.response().generation(),
-                                    told.newest())));
+                                            + applied.response().generation(),
+                                    acks.newest())));
         });
     }
 
     /** Fetches a node's copy of an instance, as another node should have it. Returns nothing if the call fails. */
     private CompletionStage<List<Change>> fetch(
-            ClusterView view, String node, String asker, InstanceId id, long deadlineNanos) {
+            ClusterView view, String node, String requester, InstanceId id, long deadlineNanos) {
         return peers.get(node, view)
-                .map(knowing -> knowing.copiesOf(asker, List.of(id), fanOut.untilNanos(deadlineNanos))
+                .map(peer -> peer.copiesOf(requester, List.of(id), fanOut.untilNanos(deadlineNanos))
                         .handle((copies, error) -> error == null ? copies.changes() : List.<Change>of()))
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
@@ -162,10 +162,10 @@ final class RegistrationWrite {
 
     /** Rolls back a rejected registration by sending the winning state to the nodes that accepted it. */
     private CompletionStage<Void> rollBack(
-            ClusterView view, WriteResponse refused, List<Change> better, long deadlineNanos) {
+            ClusterView view, WriteResponse refused, List<Change> newer, long deadlineNanos) {
         Change.RecordCopy taken = refused.record().orElseThrow();
         Map<String, Change> changes = new LinkedHashMap<>();
-        for (Change change : better) {
+        for (Change change : newer) {
             if (change instanceof Change.RecordCopy record) {
                 changes.putAll(WriteFanOut.changesByNode(view, record, taken.entries()));
             } else if (change instanceof Change.Removal removal) {

@@ -60,11 +60,11 @@ final class TagAdditionBatcher {
         if (command.tags().size() > TAGS_MAX || deadlineNanos - ticker.getAsLong() < LEFT_NANOS_MIN) {
             return registrar.register(command, deadlineNanos);
         }
-        Key whole = new Key(command.instance(), command.generation(), command.lease());
+        Key key = new Key(command.instance(), command.generation(), command.lease());
         Part part = new Part(command, deadlineNanos, new CompletableFuture<>());
         List<Part> others;
         synchronized (this) {
-            others = waiting.putIfAbsent(whole, new ArrayList<>());
+            others = waiting.putIfAbsent(key, new ArrayList<>());
             if (others != null && others.size() < WAITING_MAX) {
                 others.add(part);
                 return Span.carried(part.result());
@@ -72,21 +72,21 @@ final class TagAdditionBatcher {
         }
         CompletionStage<WriteResult> done = execute(List.of(part));
         if (others == null) {
-            done.whenComplete((written, error) -> next(whole));
+            done.whenComplete((written, error) -> next(key));
         }
         return part.result();
     }
 
-    private void next(Key whole) {
+    private void next(Key key) {
         List<Part> parts;
         synchronized (this) {
-            parts = Objects.requireNonNull(waiting.remove(whole));
+            parts = Objects.requireNonNull(waiting.remove(key));
             if (parts.isEmpty()) {
                 return;
             }
-            waiting.put(whole, new ArrayList<>());
+            waiting.put(key, new ArrayList<>());
         }
-        execute(parts).whenComplete((written, error) -> next(whole));
+        execute(parts).whenComplete((written, error) -> next(key));
     }
 
     private CompletionStage<WriteResult> execute(List<Part> parts) {

@@ -76,25 +76,25 @@ public final class WriteCoordinator {
 
     public WriteCoordinator(
             LocalStore local,
-            Ownership state,
+            Ownership ownership,
             Replicas peers,
             Hints hints,
-            CopyTransfer copying,
+            CopyTransfer transfer,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
             InstantSource clock) {
         this.local = local;
-        this.ownership = state;
+        this.ownership = ownership;
         this.peers = peers;
-        this.fanOut = new WriteFanOut(state::view, peers, hints, peerTimeout, ticker);
+        this.fanOut = new WriteFanOut(ownership::view, peers, hints, peerTimeout, ticker);
         this.registrations = new RegistrationWrite(peers, fanOut, this::applyAsPrimary);
         this.additions = new TagAdditionBatcher(
                 (command, deadlineNanos) ->
-                        registrations.register(state.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
+                        registrations.register(ownership.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
                 ticker);
         this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
-        this.transfer = copying;
+        this.transfer = transfer;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
         this.clock = clock;
@@ -149,28 +149,30 @@ public final class WriteCoordinator {
 
     private CompletionStage<Void> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
         return applyAsPrimary(view, new WriteRequest.Deregistration(lease), deadlineNanos)
-                .thenCompose(verdict -> {
-                    long generation = verdict.response().generation();
+                .thenCompose(applied -> {
+                    long generation = applied.response().generation();
                     if (generation == 0) {
                         return CompletableFuture.completedFuture(null);
                     }
                     return replicateRemoval(
-                            view, verdict, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
+                            view, applied, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
                 });
     }
 
     private CompletionStage<Void> replicateRemoval(
-            ClusterView view, PrimaryWrite.Result verdict, Change.Removal removal, long deadlineNanos) {
-        Map<String, Change> told = removals(view, removal, verdict.response().removed());
-        Map<String, Change> others = new LinkedHashMap<>(told);
-        others.remove(verdict.primary().id());
-        return fanOut.send(view, others, deadlineNanos).thenCompose(answers -> {
-            Set<String> removed = new LinkedHashSet<>(verdict.response().removed());
-            answers.values()
-                    .forEach(answer -> removed.addAll(answer.outcomes().get(0).removed()));
-            boolean more = removed.size() > verdict.response().removed().size();
-            return fanOut.follow(view, more, seen -> removals(seen, removal, removed), told, deadlineNanos)
-                    .thenCompose(done -> checkQuorum(view, removal, answers));
+            ClusterView view, PrimaryWrite.Result applied, Change.Removal removal, long deadlineNanos) {
+        Map<String, Change> sent = removals(view, removal, applied.response().removed());
+        Map<String, Change> others = new LinkedHashMap<>(sent);
+        others.remove(applied.primary().id());
+        return fanOut.send(view, others, deadlineNanos).thenCompose(responses -> {
+            Set<String> removed = new LinkedHashSet<>(applied.response().removed());
+            responses
+                    .values()
+                    .forEach(response ->
+                            removed.addAll(response.outcomes().get(0).removed()));
+            boolean more = removed.size() > applied.response().removed().size();
+            return fanOut.follow(view, more, seen -> removals(seen, removal, removed), sent, deadlineNanos)
+                    .thenCompose(done -> checkQuorum(view, removal, responses));
         });
     }
 
@@ -183,24 +185,24 @@ public final class WriteCoordinator {
 
     /** Fails if a node has a newer generation, or if no quorum of homes acknowledged the removal. */
     private static CompletionStage<Void> checkQuorum(
-            ClusterView view, Change.Removal removal, Map<String, ApplyResponse> answers) {
+            ClusterView view, Change.Removal removal, Map<String, ApplyResponse> responses) {
         Collection<String> homes = view.homes(removal.id());
-        int told = 1;
-        for (Map.Entry<String, ApplyResponse> answer : answers.entrySet()) {
-            ApplyOutcome outcome = answer.getValue().outcomes().get(0);
+        int sent = 1;
+        for (Map.Entry<String, ApplyResponse> response : responses.entrySet()) {
+            ApplyOutcome outcome = response.getValue().outcomes().get(0);
             if (outcome.kind() == ApplyOutcome.Kind.STALE) {
                 return CompletableFuture.failedFuture(new StaleGeneration(
                         "instance " + removal.id() + " is registered with generation " + outcome.generation()
                                 + ", got generation " + removal.generation(),
                         outcome.generation()));
             }
-            told += homes.contains(answer.getKey()) ? 1 : 0;
+            sent += homes.contains(response.getKey()) ? 1 : 0;
         }
         // Without a quorum, homes that missed the removal could bring the instance back.
-        return told > view.homesWanted() / 2
+        return sent > view.homesWanted() / 2
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new NotReady(
-                        "only " + told + " of " + view.homesWanted()
+                        "only " + sent + " of " + view.homesWanted()
                                 + " homes acknowledged the deregistration; retry it",
                         Optional.of(RETRY_AFTER)));
     }
@@ -215,9 +217,9 @@ public final class WriteCoordinator {
             return CompletableFuture.failedFuture(joining());
         }
         return applyAsPrimary(view, new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
-                .thenCompose(verdict -> verdict.response().record().isEmpty()
+                .thenCompose(applied -> applied.response().record().isEmpty()
                         ? CompletableFuture.completedFuture(null)
-                        : fanOut.replicate(view, verdict, deadlineNanos).thenAccept(told -> {}));
+                        : fanOut.replicate(view, applied, deadlineNanos).thenAccept(sent -> {}));
     }
 
     private static NotReady joining() {
@@ -229,20 +231,20 @@ public final class WriteCoordinator {
     // ------------------------------------------------------------ first phase
 
     private CompletionStage<PrimaryWrite.Result> applyAsPrimary(
-            ClusterView view, WriteRequest decision, long deadlineNanos) {
-        return PrimaryWrite.apply(homes(view, decision), decision, deadlineNanos, peerTimeout, ticker);
+            ClusterView view, WriteRequest request, long deadlineNanos) {
+        return PrimaryWrite.apply(homes(view, request), request, deadlineNanos, peerTimeout, ticker);
     }
 
     /**
      * Orders the candidates for primary: bootstrapped homes first, then responsive ones, then this node. Tag additions
      * and removals ignore the last rule, because they build on the stored tags and so must all go to the same home.
      */
-    private List<Replica> homes(ClusterView view, WriteRequest decision) {
+    private List<Replica> homes(ClusterView view, WriteRequest request) {
         List<Replica> homes = new ArrayList<>();
-        for (String home : view.homes(decision.id())) {
+        for (String home : view.homes(request.id())) {
             peers.get(home, view).ifPresent(homes::add);
         }
-        boolean amends = decision instanceof WriteRequest.Registration registration
+        boolean amends = request instanceof WriteRequest.Registration registration
                 && registration.command().mode() != RegisterMode.REPLACE;
         homes.sort(Comparator.comparing((Replica home) -> view.isJoining(home.id()))
                 .thenComparing(Replica::isStalled)
@@ -287,7 +289,7 @@ public final class WriteCoordinator {
         byHome.forEach((home, renewed) -> peers.get(home, view)
                 .filter(replica -> !replica.isStalled())
                 .ifPresent(replica -> waited.add(replica.renew(renewed, untilNanos)
-                        .thenAccept((RenewResponse answer) -> votes.count(home, renewed, answer)))));
+                        .thenAccept((RenewResponse response) -> votes.count(home, renewed, response)))));
         return Futures.all(waited).thenApply(done -> {
             repair(view, votes.repairs());
             return votes;

@@ -42,8 +42,9 @@ final class WriteFanOut {
     private final Duration peerTimeout;
     private final LongSupplier ticker;
 
-    WriteFanOut(Supplier<ClusterView> present, Replicas peers, Hints hints, Duration peerTimeout, LongSupplier ticker) {
-        this.latestView = present;
+    WriteFanOut(
+            Supplier<ClusterView> latestView, Replicas peers, Hints hints, Duration peerTimeout, LongSupplier ticker) {
+        this.latestView = latestView;
         this.peers = peers;
         this.hints = hints;
         this.peerTimeout = peerTimeout;
@@ -61,47 +62,49 @@ final class WriteFanOut {
 
     /** Returns the change for each node: the record for homes, and their postings for owners. */
     static Map<String, Change> changesByNode(ClusterView view, Change.RecordCopy record, List<String> removed) {
-        Map<String, Change> shares = new LinkedHashMap<>();
+        Map<String, Change> byNode = new LinkedHashMap<>();
         for (String home : view.homes(record.id())) {
-            shares.put(home, record);
+            byNode.put(home, record);
         }
         view.byWriteOwner(record.entries())
-                .forEach((owner, entries) -> shares.computeIfAbsent(owner, node -> posted(record, entries)));
+                .forEach((owner, entries) -> byNode.computeIfAbsent(owner, node -> posted(record, entries)));
         for (String owner : view.byWriteOwner(removed).keySet()) {
-            shares.computeIfAbsent(owner, node -> posted(record, List.of()));
+            byNode.computeIfAbsent(owner, node -> posted(record, List.of()));
         }
-        return shares;
+        return byNode;
     }
 
-    CompletionStage<Acks> replicate(ClusterView view, PrimaryWrite.Result verdict, long deadlineNanos) {
-        Change.RecordCopy record = verdict.response().record().orElseThrow();
+    CompletionStage<Acks> replicate(ClusterView view, PrimaryWrite.Result applied, long deadlineNanos) {
+        Change.RecordCopy record = applied.response().record().orElseThrow();
         Collection<String> homes = view.homes(record.id());
-        String by = verdict.primary().id();
+        String primary = applied.primary().id();
         Map<String, Change> changes =
-                changesByNode(view, record, verdict.response().removed());
-        changes.remove(by);
-        boolean otherRing = verdict.response().node().ring() != view.hash();
+                changesByNode(view, record, applied.response().removed());
+        changes.remove(primary);
+        boolean otherRing = applied.response().node().ring() != view.hash();
         if (otherRing) {
-            changes.putAll(postings(view, record, Set.of(by)));
+            changes.putAll(postings(view, record, Set.of(primary)));
         }
         Map<String, Change> known = new LinkedHashMap<>(changes);
-        known.putIfAbsent(by, record);
-        return send(view, changes, deadlineNanos).thenCompose(answers -> {
+        known.putIfAbsent(primary, record);
+        return send(view, changes, deadlineNanos).thenCompose(responses -> {
             Set<String> others = new LinkedHashSet<>();
             // The primary may not have known the old record, so collect the removed entries from all homes.
-            Set<String> removed = new LinkedHashSet<>(verdict.response().removed());
-            answers.forEach((node, answer) -> {
-                if (homes.contains(node) && !node.equals(by) && answer.node().ring() != view.hash()) {
+            Set<String> removed = new LinkedHashSet<>(applied.response().removed());
+            responses.forEach((node, response) -> {
+                if (homes.contains(node)
+                        && !node.equals(primary)
+                        && response.node().ring() != view.hash()) {
                     others.add(node); // it posted the record by a different ring
                 }
-                removed.addAll(answer.outcomes().get(0).removed());
+                removed.addAll(response.outcomes().get(0).removed());
             });
-            Function<ClusterView, Map<String, Change>> sharesBy =
+            Function<ClusterView, Map<String, Change>> changesIn =
                     seen -> changesByNode(seen, record, List.copyOf(removed));
-            boolean more = removed.size() > verdict.response().removed().size();
+            boolean more = removed.size() > applied.response().removed().size();
             return sendIfAny(view, postings(view, record, others), deadlineNanos)
-                    .thenCompose(done -> follow(view, more, sharesBy, known, deadlineNanos))
-                    .thenApply(done -> count(homes, by, record.generation(), answers));
+                    .thenCompose(done -> follow(view, more, changesIn, known, deadlineNanos))
+                    .thenApply(done -> count(homes, primary, record.generation(), responses));
         });
     }
 
@@ -119,36 +122,36 @@ final class WriteFanOut {
             ClusterView seen,
             boolean more,
             Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> told,
+            Map<String, Change> sent,
             long deadlineNanos) {
         return more
-                ? catchUp(seen, changesBy, told, deadlineNanos, VIEWS_MAX)
-                : next(seen, changesBy, told, deadlineNanos, VIEWS_MAX);
+                ? catchUp(seen, changesBy, sent, deadlineNanos, VIEWS_MAX)
+                : next(seen, changesBy, sent, deadlineNanos, VIEWS_MAX);
     }
 
     private CompletionStage<Void> next(
             ClusterView seen,
             Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> told,
+            Map<String, Change> sent,
             long deadlineNanos,
             int left) {
         ClusterView now = latestView.get();
         return now == seen || left == 0
                 ? CompletableFuture.completedFuture(null)
-                : catchUp(now, changesBy, told, deadlineNanos, left - 1);
+                : catchUp(now, changesBy, sent, deadlineNanos, left - 1);
     }
 
     private CompletionStage<Void> catchUp(
             ClusterView seen,
             Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> told,
+            Map<String, Change> sent,
             long deadlineNanos,
             int left) {
-        Map<String, Change> untold = new LinkedHashMap<>(changesBy.apply(seen));
-        untold.entrySet().removeIf(change -> change.getValue().equals(told.get(change.getKey())));
-        Map<String, Change> all = new LinkedHashMap<>(told);
-        all.putAll(untold);
-        return sendIfAny(seen, untold, deadlineNanos)
+        Map<String, Change> unsent = new LinkedHashMap<>(changesBy.apply(seen));
+        unsent.entrySet().removeIf(change -> change.getValue().equals(sent.get(change.getKey())));
+        Map<String, Change> all = new LinkedHashMap<>(sent);
+        all.putAll(unsent);
+        return sendIfAny(seen, unsent, deadlineNanos)
                 .thenCompose(done -> next(seen, changesBy, all, deadlineNanos, left));
     }
 
@@ -175,26 +178,28 @@ final class WriteFanOut {
     }
 
     private static Acks count(
-            Collection<String> homes, String by, long generation, Map<String, ApplyResponse> answers) {
+            Collection<String> homes, String primary, long generation, Map<String, ApplyResponse> responses) {
         int copies = 1;
         long newest = generation;
-        Optional<String> better = Optional.empty();
-        for (Map.Entry<String, ApplyResponse> answer : answers.entrySet()) {
-            ApplyOutcome outcome = answer.getValue().outcomes().get(0);
+        Optional<String> newer = Optional.empty();
+        for (Map.Entry<String, ApplyResponse> response : responses.entrySet()) {
+            ApplyOutcome outcome = response.getValue().outcomes().get(0);
             switch (outcome.kind()) {
                 case TAKEN ->
-                    copies +=
-                            homes.contains(answer.getKey()) && !answer.getKey().equals(by) ? 1 : 0;
+                    copies += homes.contains(response.getKey())
+                                    && !response.getKey().equals(primary)
+                            ? 1
+                            : 0;
                 case STALE, GONE -> {
-                    if (better.isEmpty() || outcome.generation() > newest) {
-                        better = Optional.of(answer.getKey());
+                    if (newer.isEmpty() || outcome.generation() > newest) {
+                        newer = Optional.of(response.getKey());
                     }
                     newest = Math.max(newest, outcome.generation());
                 }
                 case REFUSED -> {}
             }
         }
-        return new Acks(copies, better, newest);
+        return new Acks(copies, newer, newest);
     }
 
     /** Returns the deadline for one call to another node. */
@@ -209,7 +214,7 @@ final class WriteFanOut {
      */
     CompletionStage<Map<String, ApplyResponse>> send(
             ClusterView view, Map<String, Change> changes, long deadlineNanos) {
-        Map<String, ApplyResponse> answers = new HashMap<>();
+        Map<String, ApplyResponse> responses = new HashMap<>();
         List<CompletionStage<?>> waited = new ArrayList<>();
         long nowNanos = ticker.getAsLong();
         long untilNanos = untilNanos(deadlineNanos);
@@ -223,15 +228,15 @@ final class WriteFanOut {
                 if (error != null) {
                     hints.add(node, change, ticker.getAsLong());
                 } else {
-                    synchronized (answers) {
-                        answers.put(node, applied);
+                    synchronized (responses) {
+                        responses.put(node, applied);
                     }
                 }
             }));
         });
         return Futures.all(waited).thenApply(done -> {
-            synchronized (answers) {
-                return new HashMap<>(answers);
+            synchronized (responses) {
+                return new HashMap<>(responses);
             }
         });
     }

@@ -28,11 +28,11 @@ public final class FeatureClient implements InferencePeer, OntologyPeer, TokenPe
     }
 
     @Override
-    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
+    public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest request, long deadlineNanos) {
         return client.call(
                 "match",
                 deadlineNanos,
-                from -> new Peer.match_args(from, WireMatch.toWire(question)),
+                from -> new Peer.match_args(from, WireMatch.toWire(request)),
                 Peer.match_result::new,
                 result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
     }

@@ -63,7 +63,7 @@ public final class GossipClient implements Streams, SeedLookup {
      * @param cluster the cluster name
      * @param self the address of this node's member port
      * @param tls for connections to other members; empty if they are unencrypted
-     * @param seeking for connections to seeds whose public ports use TLS
+     * @param seedTls for connections to seeds whose public ports use TLS
      * @param encryptsFirst whether to try TLS first with a seed
      */
     public GossipClient(
@@ -71,14 +71,14 @@ public final class GossipClient implements Streams, SeedLookup {
             String cluster,
             HostPort self,
             Optional<TlsProvider> tls,
-            TlsProvider seeking,
+            TlsProvider seedTls,
             boolean encryptsFirst,
             RandomGenerator random) {
         this.loops = loops;
         this.cluster = cluster;
         this.self = self;
         this.tls = tls;
-        this.seedTls = seeking;
+        this.seedTls = seedTls;
         this.encryptsFirst = encryptsFirst;
         this.random = random;
     }
@@ -129,9 +129,9 @@ public final class GossipClient implements Streams, SeedLookup {
             return otherWay
                     ? askSeed(seed, !encryptsFirst)
                             .exceptionallyCompose(same -> CompletableFuture.failedFuture(
-                                    Futures.cause(same) instanceof RegistryException told
-                                                    && !(told instanceof Unreachable)
-                                            ? told
+                                    Futures.cause(same) instanceof RegistryException reported
+                                                    && !(reported instanceof Unreachable)
+                                            ? reported
                                             : cause))
                     : CompletableFuture.failedFuture(error);
         });
@@ -152,9 +152,9 @@ public final class GossipClient implements Streams, SeedLookup {
     }
 
     /** Ignores this node's own address while any other seed is silent, because that seed may already have a cluster. */
-    private List<HostPort> found(List<Optional<HostPort>> answers) {
-        boolean all = answers.stream().allMatch(Optional::isPresent);
-        return answers.stream()
+    private List<HostPort> found(List<Optional<HostPort>> responses) {
+        boolean all = responses.stream().allMatch(Optional::isPresent);
+        return responses.stream()
                 .flatMap(Optional::stream)
                 .filter(address -> all || !address.equals(self))
                 .toList();

@@ -125,13 +125,13 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
+    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest request, long deadlineNanos) {
         return call(
                 "decide",
                 deadlineNanos,
-                from -> new Peer.decide_args(from, WirePeer.toWire(decision), true),
+                from -> new Peer.decide_args(from, WirePeer.toWire(request), true),
                 Peer.decide_result::new,
-                result -> WirePeer.fromWire(result.getSuccess(), decision));
+                result -> WirePeer.fromWire(result.getSuccess(), request));
     }
 
     @Override
@@ -204,38 +204,39 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
+    public CompletionStage<CopyPage> registrations(
+            ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
         return call(
                 "registrations",
                 deadlineNanos,
-                from -> new Peer.registrations_args(from, WirePeer.toWire(place), List.copyOf(among), limit),
+                from -> new Peer.registrations_args(from, WirePeer.toWire(cursor), List.copyOf(among), limit),
                 Peer.registrations_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
+    public CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos) {
         return call(
                 "copies",
                 deadlineNanos,
-                from -> new Peer.copies_args(from, WirePeer.toWire(place)),
+                from -> new Peer.copies_args(from, WirePeer.toWire(cursor)),
                 Peer.copies_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
     @Override
-    public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+    public CompletionStage<CopyPage> copiesOf(String requester, List<InstanceId> ids, long deadlineNanos) {
         return call(
                 "copiesOf",
                 deadlineNanos,
                 from -> new Peer.copiesOf_args(
-                        from, ids.stream().map(InstanceId::value).toList(), asker),
+                        from, ids.stream().map(InstanceId::value).toList(), requester),
                 Peer.copiesOf_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 
     @Override
-    public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+    public CompletionStage<CompareResponse> compare(String requester, int rank, long[] buckets, long deadlineNanos) {
         List<Long> wire = new ArrayList<>(buckets.length);
         for (long bucket : buckets) {
             wire.add(bucket);
@@ -285,16 +286,16 @@ public final class PeerClient implements RemoteReplica {
                     new Unreachable("the deadline passed before node " + id + " could be called"));
         }
         Span current = Span.current();
-        Span asking = current == null ? null : current.asking(method, id);
-        A sent = arguments.apply(caller.toWire(ring.getAsLong(), deadlineNanos, nowNanos, asking));
+        Span span = current == null ? null : current.asking(method, id);
+        A sent = arguments.apply(caller.toWire(ring.getAsLong(), deadlineNanos, nowNanos, span));
         StallDetector.Sent then = stallDetector.sent(lateReplies());
-        CompletionStage<V> answer = client.call(method, sent, newResult, left).handle((result, error) -> {
+        CompletionStage<V> response = client.call(method, sent, newResult, left).handle((result, error) -> {
             recordOutcome(error, then, left.toNanos(), deadlineNanos);
             if (error != null) {
                 throw new CompletionException(Futures.cause(error));
             }
-            WireErrors.error(result).ifPresent(refusal -> {
-                throw refusal;
+            WireErrors.error(result).ifPresent(failure -> {
+                throw failure;
             });
             try {
                 return value.apply(result);
@@ -302,10 +303,10 @@ public final class PeerClient implements RemoteReplica {
                 throw new RegistryFault("node " + id + " sent an invalid response: " + e.getMessage(), e);
             }
         });
-        if (asking == null) {
-            return answer;
+        if (span == null) {
+            return response;
         }
-        return Span.carried(answer.whenComplete((done, error) -> asking.end(error)));
+        return Span.carried(response.whenComplete((done, error) -> span.end(error)));
     }
 
     private void recordOutcome(

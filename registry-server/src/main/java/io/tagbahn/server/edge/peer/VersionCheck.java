@@ -31,8 +31,8 @@ final class VersionCheck {
             return;
         }
         long nowNanos = ticker.getAsLong();
-        long saidNanos = loggedAtNanos.get();
-        if (nowNanos - saidNanos >= LOG_INTERVAL_NANOS && loggedAtNanos.compareAndSet(saidNanos, nowNanos)) {
+        long loggedNanos = loggedAtNanos.get();
+        if (nowNanos - loggedNanos >= LOG_INTERVAL_NANOS && loggedAtNanos.compareAndSet(loggedNanos, nowNanos)) {
             log.warn(
                     "rejected the node at {}: it uses cluster protocol version {}, and this node uses version {}",
                     from,

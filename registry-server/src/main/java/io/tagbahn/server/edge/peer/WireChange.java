@@ -111,10 +111,11 @@ public final class WireChange {
         return value;
     }
 
-    private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride word) {
-        return word.version() == 0
+    private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride override) {
+        return override.version() == 0
                 ? null
-                : new io.tagbahn.thrift.peer.Word(WireInstance.toWire(word.status()), word.reason(), word.version());
+                : new io.tagbahn.thrift.peer.Word(
+                        WireInstance.toWire(override.status()), override.reason(), override.version());
     }
 
     private static StatusOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {

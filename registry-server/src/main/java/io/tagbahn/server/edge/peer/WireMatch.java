@@ -18,9 +18,9 @@ final class WireMatch {
 
     private WireMatch() {}
 
-    static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest question) {
+    static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest request) {
         return new io.tagbahn.thrift.peer.MatchQuestion(
-                WireSemantics.toWire(question.query()), question.ontologyVersion());
+                WireSemantics.toWire(request.query()), request.ontologyVersion());
     }
 
     static MatchRequest fromWire(io.tagbahn.thrift.peer.MatchQuestion wire) {
@@ -28,17 +28,17 @@ final class WireMatch {
     }
 
     /** Encodes each instance once, however many of its tags match. */
-    static <P> io.tagbahn.thrift.peer.Matched toWire(MatchResponse<P> matched, Function<P, ServicePeer> form) {
-        IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
+    static <P> io.tagbahn.thrift.peer.Matched toWire(MatchResponse<P> response, Function<P, ServicePeer> form) {
+        IdentityHashMap<P, Integer> indexOf = new IdentityHashMap<>();
         List<ServicePeer> peers = new ArrayList<>();
-        List<TagMatch> matches = new ArrayList<>(matched.found().size());
-        for (MatchResponse.Found<P> found : matched.found()) {
+        List<TagMatch> matches = new ArrayList<>(response.found().size());
+        for (MatchResponse.Found<P> found : response.found()) {
             List<Integer> places = new ArrayList<>(found.peers().size());
             for (P peer : found.peers()) {
-                Integer place = placeOf.get(peer);
+                Integer place = indexOf.get(peer);
                 if (place == null) {
                     place = peers.size();
-                    placeOf.put(peer, place);
+                    indexOf.put(peer, place);
                     peers.add(form.apply(peer));
                 }
                 places.add(place);
@@ -53,12 +53,12 @@ final class WireMatch {
                     found.complete()));
         }
         return new io.tagbahn.thrift.peer.Matched(
-                WirePeer.toWire(matched.node()),
-                matched.ontologyVersion(),
+                WirePeer.toWire(response.node()),
+                response.ontologyVersion(),
                 peers,
                 matches,
-                matched.diagnostics(),
-                matched.nearMisses());
+                response.diagnostics(),
+                response.nearMisses());
     }
 
     /** @throws InvalidArgument if an index is outside the list of instances, or a distance is negative */

@@ -49,16 +49,16 @@ public final class WirePeer {
 
     // ------------------------------------------------------------ primary writes
 
-    public static io.tagbahn.thrift.peer.Decision toWire(WriteRequest decision) {
-        if (decision instanceof WriteRequest.Registration registration) {
+    public static io.tagbahn.thrift.peer.Decision toWire(WriteRequest request) {
+        if (request instanceof WriteRequest.Registration registration) {
             return io.tagbahn.thrift.peer.Decision.registration(WireRegisterCommand.toWire(registration.command()));
-        } else if (decision instanceof WriteRequest.Deregistration deregistration) {
+        } else if (request instanceof WriteRequest.Deregistration deregistration) {
             return io.tagbahn.thrift.peer.Decision.deregistration(WireLease.toWire(deregistration.lease()));
-        } else if (decision instanceof WriteRequest.StatusChange change) {
+        } else if (request instanceof WriteRequest.StatusChange change) {
             StatusQuery query = new StatusQuery(change.id().value(), WireInstance.toWire(change.status()));
             return io.tagbahn.thrift.peer.Decision.status(query.setReason(change.reason()));
         }
-        throw new IllegalArgumentException("no Thrift mapping for " + decision);
+        throw new IllegalArgumentException("no Thrift mapping for " + request);
     }
 
     /** @throws InvalidArgument if the request is invalid or of an unknown kind */
@@ -82,30 +82,30 @@ public final class WirePeer {
      *
      * @param brief whether the requester can restore omitted entries
      */
-    public static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided, WriteRequest decision, boolean brief) {
-        io.tagbahn.thrift.peer.Decided wire = toWire(decided);
-        if (brief && wire.isSetRecord() && namesAll(decision)) {
+    public static io.tagbahn.thrift.peer.Decided toWire(WriteResponse response, WriteRequest request, boolean brief) {
+        io.tagbahn.thrift.peer.Decided wire = toWire(response);
+        if (brief && wire.isSetRecord() && namesAll(request)) {
             wire.getRecord().setEntries(List.of());
             wire.setAsNamed(true);
         }
         return wire;
     }
 
-    private static boolean namesAll(WriteRequest decision) {
-        return decision instanceof WriteRequest.Registration registration
+    private static boolean namesAll(WriteRequest request) {
+        return request instanceof WriteRequest.Registration registration
                 && registration.command().mode() == RegisterMode.REPLACE;
     }
 
-    private static io.tagbahn.thrift.peer.Decided toWire(WriteResponse decided) {
+    private static io.tagbahn.thrift.peer.Decided toWire(WriteResponse response) {
         io.tagbahn.thrift.peer.Decided wire = new io.tagbahn.thrift.peer.Decided(
-                toWire(decided.node()), decided.generation(), decided.known(), decided.removed());
-        decided.record().ifPresent(record -> wire.setRecord(WireChange.record(record)));
+                toWire(response.node()), response.generation(), response.known(), response.removed());
+        response.record().ifPresent(record -> wire.setRecord(WireChange.record(record)));
         return wire;
     }
 
     /** Decodes the primary's response, and restores omitted entries from the request. */
-    public static WriteResponse fromWire(io.tagbahn.thrift.peer.Decided wire, WriteRequest decision) {
-        if (wire.isAsNamed() && wire.isSetRecord() && decision instanceof WriteRequest.Registration registration) {
+    public static WriteResponse fromWire(io.tagbahn.thrift.peer.Decided wire, WriteRequest request) {
+        if (wire.isAsNamed() && wire.isSetRecord() && request instanceof WriteRequest.Registration registration) {
             wire.getRecord().setEntries(registration.command().entries());
         }
         return new WriteResponse(
@@ -178,28 +178,28 @@ public final class WirePeer {
     // ------------------------------------------------------------ reads
 
     /** Encodes each instance once, however many entries it is under. */
-    public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> looked, Function<P, ServicePeer> form) {
-        IdentityHashMap<P, Integer> placeOf = new IdentityHashMap<>();
+    public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> response, Function<P, ServicePeer> form) {
+        IdentityHashMap<P, Integer> indexOf = new IdentityHashMap<>();
         List<ServicePeer> peers = new ArrayList<>();
-        List<List<Integer>> places = new ArrayList<>(looked.found().size());
+        List<List<Integer>> places = new ArrayList<>(response.found().size());
         List<Integer> unfilled = new ArrayList<>();
-        for (LookupResponse.Found<P> found : looked.found()) {
+        for (LookupResponse.Found<P> found : response.found()) {
             if (!found.complete()) {
                 unfilled.add(places.size());
             }
             List<Integer> of = new ArrayList<>(found.peers().size());
             for (P peer : found.peers()) {
-                Integer place = placeOf.get(peer);
+                Integer place = indexOf.get(peer);
                 if (place == null) {
                     place = peers.size();
-                    placeOf.put(peer, place);
+                    indexOf.put(peer, place);
                     peers.add(form.apply(peer));
                 }
                 of.add(place);
             }
             places.add(of);
         }
-        return new io.tagbahn.thrift.peer.Looked(toWire(looked.node()), peers, places, unfilled);
+        return new io.tagbahn.thrift.peer.Looked(toWire(response.node()), peers, places, unfilled);
     }
 
     /** @throws InvalidArgument if an index is out of range */
@@ -263,28 +263,28 @@ public final class WirePeer {
     }
 
     public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {
-        List<io.tagbahn.thrift.peer.Holding> holdings =
+        List<io.tagbahn.thrift.peer.Holding> digests =
                 new ArrayList<>(compared.digests().size());
-        for (InstanceDigest holding : compared.digests()) {
-            holdings.add(new io.tagbahn.thrift.peer.Holding(
-                    holding.id().value(),
-                    holding.generation(),
-                    HoldingKind.valueOf(holding.kind().name()),
-                    holding.hash()));
+        for (InstanceDigest digest : compared.digests()) {
+            digests.add(new io.tagbahn.thrift.peer.Holding(
+                    digest.id().value(),
+                    digest.generation(),
+                    HoldingKind.valueOf(digest.kind().name()),
+                    digest.hash()));
         }
-        return new io.tagbahn.thrift.peer.Compared(toWire(compared.node()), compared.buckets(), holdings);
+        return new io.tagbahn.thrift.peer.Compared(toWire(compared.node()), compared.buckets(), digests);
     }
 
     public static CompareResponse fromWire(io.tagbahn.thrift.peer.Compared wire) {
-        List<InstanceDigest> holdings = new ArrayList<>(wire.getHoldingsSize());
-        for (io.tagbahn.thrift.peer.Holding holding : wire.getHoldings()) {
-            holdings.add(new InstanceDigest(
-                    new InstanceId(holding.getInstanceId()),
-                    holding.getGeneration(),
-                    InstanceDigest.Kind.valueOf(holding.getKind().name()),
-                    holding.getHash()));
+        List<InstanceDigest> digests = new ArrayList<>(wire.getHoldingsSize());
+        for (io.tagbahn.thrift.peer.Holding digest : wire.getHoldings()) {
+            digests.add(new InstanceDigest(
+                    new InstanceId(digest.getInstanceId()),
+                    digest.getGeneration(),
+                    InstanceDigest.Kind.valueOf(digest.getKind().name()),
+                    digest.getHash()));
         }
-        return new CompareResponse(fromWire(wire.getNode()), wire.getBuckets(), holdings);
+        return new CompareResponse(fromWire(wire.getNode()), wire.getBuckets(), digests);
     }
 
     public static io.tagbahn.thrift.peer.Checked toWire(CheckResponse checked) {

@@ -73,8 +73,8 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     public HealthChecker(
             HealthChecks checks,
             Prober prober,
-            LocalStore replica,
-            Ownership state,
+            LocalStore local,
+            Ownership ownership,
             PeerLookup<HealthPeer> peers,
             WriteCoordinator coordinator,
             Duration peerTimeout,
@@ -82,8 +82,8 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             LongSupplier ticker) {
         this.checks = checks;
         this.prober = prober;
-        this.local = replica;
-        this.ownership = state;
+        this.local = local;
+        this.ownership = ownership;
         this.peers = peers;
         this.coordinator = coordinator;
         this.peerTimeout = peerTimeout;
@@ -137,15 +137,15 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     }
 
     private void warnOfMassFailure() {
-        long held = stats().heldByWave();
+        long withheld = stats().heldByWave();
         long nowNanos = ticker.getAsLong();
-        if (held > warnedOfWithheld
+        if (withheld > warnedOfWithheld
                 && (warnedOfWithheld == 0 || nowNanos - warnedNanos >= MASS_FAILURE_WARNING.toNanos())) {
             log.warn(
                     "{} health verdicts withheld: so many instances fail at once that this node's "
                             + "network may be at fault, and no other home can confirm",
-                    held - warnedOfWithheld);
-            warnedOfWithheld = held;
+                    withheld - warnedOfWithheld);
+            warnedOfWithheld = withheld;
             warnedNanos = nowNanos;
         }
     }
@@ -192,7 +192,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private void execute(List<HealthEffect> effects) {
         for (HealthEffect effect : effects) {
             if (effect instanceof HealthEffect.Probe probe) {
-                prober.probe(probe.instance()).thenAccept(finding -> found(probe, finding));
+                prober.probe(probe.instance()).thenAccept(probed -> found(probe, probed));
             } else if (effect instanceof HealthEffect.Ask ask) {
                 ask(ask);
             } else if (effect instanceof HealthEffect.Declare declare) {
@@ -201,10 +201,10 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         }
     }
 
-    private void found(HealthEffect.Probe probe, ProbeResult finding) {
+    private void found(HealthEffect.Probe probe, ProbeResult probed) {
         List<HealthEffect> effects;
         synchronized (checks) {
-            effects = checks.found(probe, finding, ticker.getAsLong());
+            effects = checks.found(probe, probed, ticker.getAsLong());
         }
         execute(effects);
     }
@@ -221,9 +221,9 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         Duration timeout = ask.instance().check().map(HealthCheck::timeout).orElse(Duration.ZERO);
         Duration lookup = ask.instance().host().address().isPresent() ? Duration.ZERO : timeout;
         Duration each = lookup.plus(timeout).plus(peerTimeout);
-        CompletionStage<List<CheckResponse.Outcome>> answers =
+        CompletionStage<List<CheckResponse.Outcome>> responses =
                 ask.everyone() ? askAll(others, id, each) : askFirst(others, 0, id, each);
-        answers.thenAccept(outcomes -> {
+        responses.thenAccept(outcomes -> {
             List<HealthEffect> effects;
             synchronized (checks) {
                 effects = checks.confirmed(ask, outcomes, ticker.getAsLong());
@@ -262,26 +262,26 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         Instance instance = declare.instance();
         long deadlineNanos = ticker.getAsLong() + WRITE_DEADLINE.toNanos();
         local.write(deadlineNanos, (store, now) -> store.setVerdict(instance, declare.failing(), declare.reason(), now))
-                .whenComplete((held, error) -> {
+                .whenComplete((stored, error) -> {
                     // If the verdict could not be stored, the next probe produces it again.
-                    if (error == null && held.isPresent()) {
-                        onStored(declare, held.get(), deadlineNanos);
+                    if (error == null && stored.isPresent()) {
+                        onStored(declare, stored.get(), deadlineNanos);
                     }
                 });
     }
 
-    private void onStored(HealthEffect.Declare declare, InstanceSnapshot held, long deadlineNanos) {
+    private void onStored(HealthEffect.Declare declare, InstanceSnapshot stored, long deadlineNanos) {
         if (declare.failing()) {
-            log.info("instance {} is failing its health check: {}", held.id(), declare.reason());
+            log.info("instance {} is failing its health check: {}", stored.id(), declare.reason());
         } else {
-            log.info("instance {} is no longer failing its health check", held.id());
+            log.info("instance {} is no longer failing its health check", stored.id());
         }
         synchronized (checks) {
-            checks.declared(declare, held.verdict(), ticker.getAsLong());
+            checks.declared(declare, stored.verdict(), ticker.getAsLong());
         }
         // Nodes that miss it get it through hinted handoff, or through anti-entropy at the latest.
-        coordinator.replicate(held, deadlineNanos).exceptionally(error -> {
-            log.debug("could not replicate the health verdict of instance {}", held.id(), error);
+        coordinator.replicate(stored, deadlineNanos).exceptionally(error -> {
+            log.debug("could not replicate the health verdict of instance {}", stored.id(), error);
             return null;
         });
     }

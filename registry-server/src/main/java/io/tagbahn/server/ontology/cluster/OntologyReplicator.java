@@ -81,15 +81,15 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     private record Cached(OntologyHead head, CompletableFuture<byte[]> document) {}
 
     public OntologyReplicator(
-            OntologyRepository shelf,
-            Ownership state,
+            OntologyRepository repository,
+            Ownership ownership,
             PeerLookup<OntologyPeer> peers,
             ClusterConfig config,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.repository = shelf;
-        this.ownership = state;
+        this.repository = repository;
+        this.ownership = ownership;
         this.peers = peers;
         this.interval = config.repairInterval();
         this.peerTimeout = config.peerTimeout();
@@ -158,9 +158,9 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                     "must be at most " + repository.terms().document().bytesMax() + " bytes, got " + head.bytes()));
         }
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
-        CompletionStage<Boolean> under = fetching.putIfAbsent(head, fresh);
-        if (under != null) {
-            return under;
+        CompletionStage<Boolean> inProgress = fetching.putIfAbsent(head, fresh);
+        if (inProgress != null) {
+            return inProgress;
         }
         CompletionStage<byte[]> document = head.isRemoved()
                 ? CompletableFuture.completedFuture(new byte[0])
@@ -200,9 +200,9 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Reads the document of a local head. */
     private CompletionStage<byte[]> bytes(OntologyHead head) {
-        Cached kept = last.get();
-        if (kept != null && kept.head().equals(head) && !kept.document().isCompletedExceptionally()) {
-            return kept.document();
+        Cached cached = last.get();
+        if (cached != null && cached.head().equals(head) && !cached.document().isCompletedExceptionally()) {
+            return cached.document();
         }
         CompletableFuture<byte[]> read = repository.document(head).toCompletableFuture();
         Cached fresh = new Cached(head, read);
@@ -224,16 +224,16 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             timer.after(next(), this::round);
             return;
         }
-        List<CompletionStage<?>> asked = new ArrayList<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
         List<String> answered = new ArrayList<>();
         for (String node : others) {
-            asked.add(compare(node).thenAccept(done -> {
+            calls.add(compare(node).thenAccept(done -> {
                 synchronized (answered) {
                     answered.add(node);
                 }
             }));
         }
-        Futures.all(asked).whenComplete((done, error) -> {
+        Futures.all(calls).whenComplete((done, error) -> {
             boolean any;
             synchronized (answered) {
                 any = !answered.isEmpty();
