@@ -32,7 +32,7 @@ final class ReasoningBudget {
     }
 
     /**
-     * Runs a task within limits. Its thread has ended when this method returns or throws.
+     * Runs a task within limits. Before returning or throwing, waits a bounded time for its thread to end.
      *
      * @throws InvalidArgument if the task exceeds a limit or fails
      * @throws CancellationException if the calling thread is interrupted

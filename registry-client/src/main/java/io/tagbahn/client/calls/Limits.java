@@ -17,6 +17,12 @@ final class Limits {
         }
     }
 
+    static void check(String key, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(key + " must be between " + min + " and " + max + ", got " + value);
+        }
+    }
+
     static void check(String key, double value, double min, double max) {
         if (!(value >= min && value <= max)) { // also rejects NaN
             throw new IllegalArgumentException(key + " must be between " + min + " and " + max + ", got " + value);

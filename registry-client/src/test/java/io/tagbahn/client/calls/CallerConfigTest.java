@@ -38,7 +38,7 @@ final class CallerConfigTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("timeout must be between PT0.001S and PT1H, got PT0S");
         assertThatThrownBy(() -> RetryConfig.defaults().withAttemptsMax(17))
-                .hasMessage("retry.attemptsMax must be between 1.0 and 16.0, got 17.0");
+                .hasMessage("retry.attemptsMax must be between 1 and 16, got 17");
         assertThatThrownBy(() -> BreakerConfig.defaults().withFailureShare(0))
                 .hasMessageContaining("breaker.failureShare");
         assertThatThrownBy(() -> BulkheadConfig.defaults().withCallsMax(0)).hasMessageContaining("bulkhead.callsMax");
