@@ -40,10 +40,10 @@ public final class LiveIndex implements EntryListener {
     private final Function<String, Tag> parser;
     private final Object journalLock = new Object();
     private final Object work = new Object();
-    /** Entries added (true) or removed (false) since the index was built. Guarded by {@code notes}. */
+    /** Entries added (true) or removed (false) since the index was built. Guarded by {@code journalLock}. */
     private Map<String, Boolean> pending = new LinkedHashMap<>();
 
-    /** Later changes, in order. Guarded by {@code notes}. */
+    /** Later changes, in order. Guarded by {@code journalLock}. */
     private List<Step> journal = new ArrayList<>();
 
     private int journaled;

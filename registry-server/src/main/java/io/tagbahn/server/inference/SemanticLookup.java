@@ -107,7 +107,7 @@ final class SemanticLookup {
                         peer -> peer.match(request, deadlineNanos),
                         MatchResponse<InstanceView>::node,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
-                .ask();
+                .send();
     }
 
     private SemanticLookupResult merged(

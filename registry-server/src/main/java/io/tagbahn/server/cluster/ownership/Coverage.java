@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record Coverage(String self, List<List<List<Placement>>> transfers) {
 
-    private static final int FILLINGS_MAX = 8;
+    private static final int TRANSFERS_MAX = 8;
     private static final int STEPS_MAX = 64;
 
     public Coverage {
@@ -45,7 +45,7 @@ public record Coverage(String self, List<List<List<Placement>>> transfers) {
     /** Returns the coverage after another state transfer, which can only extend it. */
     Coverage or(List<Placement> step) {
         List<List<List<Placement>>> more = new ArrayList<>(transfers);
-        if (more.size() == FILLINGS_MAX) {
+        if (more.size() == TRANSFERS_MAX) {
             more.remove(0);
         }
         more.add(List.of(step));

@@ -85,7 +85,7 @@ public final class CatalogReader {
                                 ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
                         LoggedChanges::node,
                         error -> false)
-                .ask()
+                .send()
                 .thenApply(responses -> {
                     Map<String, LogPosition> nodes = new TreeMap<>();
                     responses.byNode().forEach((node, changes) -> {

@@ -43,7 +43,7 @@ public final class EntryListing {
                         replica -> replica.entries(prefix, after, limit, deadlineNanos),
                         EntryList::node,
                         error -> false)
-                .ask()
+                .send()
                 .thenApply(responses -> merged(responses.byNode().values(), responses.degraded()));
     }
 

@@ -61,7 +61,7 @@ public final class ScatterGather<P, A> {
         this.isFinal = isFinal;
     }
 
-    public CompletionStage<Responses<A>> ask() {
+    public CompletionStage<Responses<A>> send() {
         Optional<Set<String>> complete;
         Set<String> needed;
         synchronized (this) {
@@ -80,7 +80,7 @@ public final class ScatterGather<P, A> {
                         .whenComplete((response, error) -> onResponse(node, response, error)));
             }
         }
-        return calls.isEmpty() ? conclude(complete) : Futures.all(calls).thenCompose(done -> ask());
+        return calls.isEmpty() ? conclude(complete) : Futures.all(calls).thenCompose(done -> send());
     }
 
     /**

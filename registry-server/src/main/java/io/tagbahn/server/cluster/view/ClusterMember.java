@@ -11,7 +11,7 @@ import io.tagbahn.server.ring.RingMember;
  *
  * @param address of its public API
  * @param peerAddress of its port for other nodes
- * @param weight its relative share of the ring; the default is {@link RingMember#WEIGHT_USUAL}
+ * @param weight its relative share of the ring; the default is {@link RingMember#WEIGHT_DEFAULT}
  * @param stage as announced by the node itself
  * @param state as judged by the failure detector; alive and suspected members receive calls
  */
