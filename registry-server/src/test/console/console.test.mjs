@@ -179,13 +179,13 @@ test('a concept is the root of what is drawn, and what is the same is led to dir
   await page.locator('svg.graph').waitFor();
   assert.deepEqual(await page.locator('.box.asked > text').allTextContents(), [':Obra']);
   assert.deepEqual((await page.locator('.box.term > text').allTextContents()).sort(), [':Livro', ':Pintura']);
-  assert.deepEqual(await page.locator('.line-part > text').allTextContents(), ['the same']);
+  assert.deepEqual(await page.locator('.line-part > text').allTextContents(), ['same']);
 });
 
 test('an instance that fails its check is shown with the reason', async () => {
   await node.register('sick', { service: 'ailing', host: '127.0.0.1', port: 1, check: { kind: 'tcp', intervalMillis: 500, down: 1 } });
   await go('#/services?service=ailing');
-  await page.getByText('its check fails: connection refused').waitFor();
+  await page.getByText('health check failing: connection refused').waitFor();
   await page.getByRole('button', { name: 'sick' }).click();
   await page.getByRole('dialog', { name: 'sick' }).locator('.pill.failing').waitFor();
   await page.keyboard.press('Escape');
@@ -211,7 +211,7 @@ test('an instance that is drained in the console is gone from DNS, HTTP, SPARQL,
   await asked.getByRole('button', { name: 'Set draining' }).click();
   await asked.waitFor({ state: 'detached' });
   assert.deepEqual(await everywhere('drained'), [0, 0, 0, 0, 0]);
-  await details.getByText('an operator says draining: disk is full').waitFor();
+  await details.getByText('operator override is draining: disk is full').waitFor();
   await page.keyboard.press('Escape');
   await page.locator('table[aria-label=Instances] .pill.draining').waitFor();
   await picture('console-draining');
@@ -246,7 +246,7 @@ test('markup in whatever comes from the registry is shown and does nothing', asy
   await go('#/services' + query({ service: 'evil', instance: evil }));
   await page.locator('table[aria-label=Instances] button', { hasText: '<img src=x' }).waitFor();
   await page.locator('dialog h2', { hasText: '<img src=x' }).waitFor();
-  await page.locator('dialog dd', { hasText: 'an operator says draining: <img src=x' }).waitFor();
+  await page.locator('dialog dd', { hasText: 'operator override is draining: <img src=x' }).waitFor();
   await go('#/ontologies');
   await page.getByRole('button', { name: 'http://example.org/evil', exact: true }).click();
   await page.locator('dialog pre', { hasText: 'onerror' }).waitFor();
@@ -286,7 +286,7 @@ test('everything can be done with the keys alone', async () => {
   await node.register('keys/1', { service: 'keys' });
   await go('#/cluster');
   await page.keyboard.press('Tab');
-  assert.equal(await page.evaluate(() => document.activeElement.textContent), 'Skip to the content');
+  assert.equal(await page.evaluate(() => document.activeElement.textContent), 'Skip to content');
   await page.keyboard.press('Enter');
   assert.equal(await page.evaluate(() => document.activeElement.id), 'view');
   assert.match(page.url(), /#\/cluster$/);
@@ -466,19 +466,19 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
   const name = 'http://example.org/tried';
   await go('#/ontologies');
   await page.getByLabel('IRI', { exact: true }).fill(name);
-  await page.getByLabel('or its text').fill('<urn:x> <urn:y> .');
+  await page.getByLabel('Or paste the document').fill('<urn:x> <urn:y> .');
   await page.getByRole('button', { name: 'Dry run' }).click();
   await page.locator('form.put .trouble', { hasText: /line 1/i }).waitFor();
 
-  await page.getByLabel('or its text').fill(`<${NS}Filme> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${NS}Tried> .`);
+  await page.getByLabel('Or paste the document').fill(`<${NS}Filme> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${NS}Tried> .`);
   await page.getByRole('button', { name: 'Dry run' }).click();
-  await page.locator('.outcome', { hasText: /1 triples.*1 registered tags would answer more/s }).waitFor();
+  await page.locator('.outcome', { hasText: /1 triples.*1 registered tags would match more/s }).waitFor();
   assert.equal(await page.locator('form.put .trouble').isVisible(), false);
   assert.equal((await node.call('GET', '/v1/ontologies/' + encodeURIComponent(name))).status, 404, 'a dry run puts nothing');
   await picture('console-ontologies');
 
-  await page.getByRole('button', { name: 'Put into force…' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Put into force' }).click();
+  await page.getByRole('button', { name: 'Upload…' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Upload' }).click();
   await page.getByRole('button', { name, exact: true }).click();
   await page.locator('dialog pre', { hasText: 'Tried' }).waitFor();
   await page.keyboard.press('Escape');
@@ -490,7 +490,7 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
 
 test('what comes and goes is seen as it does', async () => {
   await go('#/changes');
-  await page.getByText(/^Following \d+ entries/).waitFor();
+  await page.getByText(/^Watching \d+ entries/).waitFor();
   await node.register('live/1', { service: 'live-one' });
   await page.locator('.log li', { hasText: /added.*live-one/s }).waitFor({ timeout: 3_000 });
   await node.call('DELETE', '/v1/instances/live%2F1');
@@ -498,7 +498,7 @@ test('what comes and goes is seen as it does', async () => {
 
   await withPrefix();
   await go('#/changes?' + new URLSearchParams({ what: 'concept', q: ':Obra' }));
-  await page.getByText('Following 3 instances under 3 tags').waitFor();
+  await page.getByText('Watching 3 instances under 3 tags').waitFor();
   await node.register('live/2', { service: 'live-two', tags: [NS + 'Livro'] });
   await page.locator('.log li', { hasText: /added.*live\/2.*Livro/s }).waitFor({ timeout: 3_000 });
   await node.call('PUT', '/v1/instances/live%2F2/status', { status: 'draining' });
@@ -508,16 +508,16 @@ test('what comes and goes is seen as it does', async () => {
 test('wrong questions are answered beside where they were asked', async () => {
   await go('#/meaning');
   await page.getByLabel('Terms').fill('<not an iri');
-  await page.getByRole('button', { name: 'Ask' }).click();
+  await page.getByRole('button', { name: 'Search' }).click();
   await page.locator('main .trouble', { hasText: /concept/ }).waitFor();
   await page.getByLabel('Terms').fill(NS + 'Livro');
   await page.getByLabel('Nearest to').fill('nowhere');
-  await page.getByRole('button', { name: 'Ask' }).click();
+  await page.getByRole('button', { name: 'Search' }).click();
   await page.locator('main .trouble', { hasText: /near/ }).waitFor();
   await page.getByLabel('Nearest to').fill('');
   await page.getByLabel('Terms').fill('http://example.org/nothing');
-  await page.getByRole('button', { name: 'Ask' }).click();
-  await page.getByText('Nothing that is registered answers this.').waitFor();
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByText('No registered tag matches this query.').waitFor();
   await go('#/services?instance=nobody');
   await page.locator('dialog .trouble', { hasText: 'nobody is not registered' }).waitFor();
 });
@@ -529,8 +529,8 @@ test('a node that is not ready, and one that is gone, are told of; what was show
   await page.unroute('**/v1/status');
   await page.getByText('This node is not ready').waitFor({ state: 'detached' });
 
-  await page.route(/\/v1\/instances\?/, route => route.fulfill({ status: 503, contentType: 'application/problem+json', body: JSON.stringify({ type: 'urn:tagbahn:problem:overloaded', title: 'This node is busy, another may not be', status: 503, detail: 'shed', signal: 'TRY_ELSEWHERE', retryAfterMillis: 4_000 }) }));
-  await page.locator('.pane-main .trouble', { hasText: 'busy' }).waitFor();
+  await page.route(/\/v1\/instances\?/, route => route.fulfill({ status: 503, contentType: 'application/problem+json', body: JSON.stringify({ type: 'urn:tagbahn:problem:overloaded', title: 'Node overloaded; try another node', status: 503, detail: 'shed', signal: 'TRY_ELSEWHERE', retryAfterMillis: 4_000 }) }));
+  await page.locator('.pane-main .trouble', { hasText: 'Node overloaded' }).waitFor();
   assert.ok(await page.getByRole('button', { name: 'obras/1', exact: true }).isVisible());
   await page.unroute(/\/v1\/instances\?/);
   await page.locator('.pane-main .trouble').waitFor({ state: 'hidden', timeout: 12_000 });
@@ -556,15 +556,15 @@ test('where tokens are wanted, one is asked for, kept in the tab alone, and sent
     await guarded.call('PUT', '/v1/instances/g', { service: 'guarded', host: '10.0.0.1', port: 1, leaseMillis: 600_000 }, { authorization: 'Bearer ' + secret });
 
     await go('#/services', guarded);
-    await page.locator('.banner.refused', { hasText: 'A token is needed here' }).waitFor();
+    await page.locator('.banner.refused', { hasText: 'A token is required' }).waitFor();
     assert.equal(await page.getByText('guarded').count(), 0);
     await page.locator('.banner.refused button').click();
     await page.locator('#token-text').fill('tgb_wrong_token');
-    await page.getByRole('button', { name: 'Keep' }).click();
-    await page.locator('.banner.refused', { hasText: 'does not hold' }).waitFor();
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.locator('.banner.refused', { hasText: 'token is invalid' }).waitFor();
     await page.locator('#token').click();
     await page.locator('#token-text').fill(secret);
-    await page.getByRole('button', { name: 'Keep' }).click();
+    await page.getByRole('button', { name: 'Save' }).click();
     await page.getByRole('button', { name: 'g', exact: true }).click();
     await page.locator('dialog').getByRole('button', { name: 'out of service' }).click();
     await page.getByRole('button', { name: 'Set out of service' }).click();
@@ -581,7 +581,7 @@ test('where tokens are wanted, one is asked for, kept in the tab alone, and sent
     await other.close();
     await page.keyboard.press('Escape');
     await page.locator('#token').click();
-    await page.getByRole('button', { name: 'Forget it' }).click();
+    await page.getByRole('button', { name: 'Clear' }).click();
     await page.locator('.banner.refused').waitFor();
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   } finally {
@@ -599,16 +599,16 @@ test('a browser that keeps nothing shows it all the same', async () => {
   await page.getByRole('button', { name: 'obras/1', exact: true }).waitFor();
   await page.locator('#token').click();
   await page.locator('#token-text').fill('tgb_some_token');
-  await page.getByRole('button', { name: 'Keep' }).click();
+  await page.getByRole('button', { name: 'Save' }).click();
   await eventually('sent', () => requests.some(each => each.headers.authorization === 'Bearer tgb_some_token'));
 });
 
 test('how the node bears its load is told', async () => {
   await go('#/load');
-  await page.locator('.verdict', { hasText: 'All calls that come are answered' }).waitFor({ timeout: 12_000 });
+  await page.locator('.verdict', { hasText: 'The node is serving all calls' }).waitFor({ timeout: 12_000 });
   for (let i = 0; i < 20; i++) {
     await node.call('GET', '/v1/lookups?tag=service-1');
   }
-  await eventually('counted', async () => Number((await page.locator('table[aria-label="Calls at the door"] tbody tr').first().locator('td').nth(2).innerText()).replace(',', '')) > 20);
+  await eventually('counted', async () => Number((await page.locator('table[aria-label="Admission decisions"] tbody tr').first().locator('td').nth(2).innerText()).replace(',', '')) > 20);
   await picture('console-load');
 });

@@ -25,7 +25,7 @@ export class Problem extends Error {
   constructor(status, body) {
     super(body.detail ?? body.title ?? 'status ' + status);
     this.status = status;
-    this.title = body.title ?? (status === 0 ? 'The node can’t be reached' : 'Status ' + status);
+    this.title = body.title ?? (status === 0 ? 'Cannot reach the node' : 'Status ' + status);
     this.type = (body.type ?? '').replace('urn:tagbahn:problem:', '');
     this.field = body.field;
     this.signal = body.signal;
@@ -101,7 +101,7 @@ async function send(method, path, options, signal) {
       throw error;
     }
     connection.dispatchEvent(new Event('lost'));
-    throw new Problem(0, { detail: 'there is no answer from ' + location.host });
+    throw new Problem(0, { detail: 'no response from ' + location.host });
   }
   connection.dispatchEvent(new Event('back'));
   if (!response.ok) {
@@ -138,7 +138,7 @@ export async function text(method, path, options = {}) {
     if (error instanceof Problem || options.signal?.aborted) {
       throw error;
     }
-    throw new Problem(0, { detail: 'the answer broke off' });
+    throw new Problem(0, { detail: 'the response was interrupted' });
   } finally {
     clearTimeout(late);
     options.signal?.removeEventListener('abort', end);
@@ -256,7 +256,7 @@ export async function follow(path, query, signal, changed, told) {
         }
         changed(JSON.parse(event.data));
       }, () => told(null));
-      told(new Problem(0, { title: 'The stream has ended', detail: 'it is opened again' }));
+      told(new Problem(0, { title: 'The stream ended', detail: 'reconnecting' }));
     } catch (error) {
       if (signal.aborted) {
         return;
@@ -329,7 +329,7 @@ async function stream(path, query, signal, last, came, opened) {
     if (error instanceof Problem || signal.aborted || !(error instanceof TypeError || error instanceof DOMException)) {
       throw error;
     }
-    throw new Problem(0, { title: 'The stream broke off', detail: 'it is opened again' });
+    throw new Problem(0, { title: 'The stream was interrupted', detail: 'reconnecting' });
   } finally {
     clearTimeout(silence);
     signal.removeEventListener('abort', end);

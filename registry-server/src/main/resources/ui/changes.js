@@ -17,7 +17,7 @@ export const changes = {
     const q = params.get('q') ?? '';
     const trouble = new Trouble();
     const state = h('p', { class: 'note', 'aria-live': 'polite' }, 'Connecting…');
-    const log = h('ol', { class: 'log', 'aria-label': 'Changes, the newest first', role: 'log', 'aria-live': 'off', tabindex: 0 });
+    const log = h('ol', { class: 'log', 'aria-label': 'Changes, newest first', role: 'log', 'aria-live': 'off', tabindex: 0 });
     root.append(form(what, q, params.get('mode') ?? 'specialise'), trouble.element, state, log);
 
     let paused = false;
@@ -39,7 +39,7 @@ export const changes = {
     const told = (/** @type {import('./api.js').Problem | null} */ problem) => {
       trouble.show(problem);
       if (problem) {
-        put(state, 'Not followed at the moment.');
+        put(state, 'Not connected.');
       }
     };
     if (what === 'all') {
@@ -49,7 +49,7 @@ export const changes = {
         : { [what === 'statement' ? 'statement' : 'concept']: what === 'statement' ? expandedStatement(q) : expanded(q), mode: params.get('mode') ?? 'specialise' };
       void follow('/v1/watch', query, signal, answers(state, add), told);
     } else {
-      put(state, 'Say what to follow.');
+      put(state, 'Enter a tag, concept or statement to watch.');
     }
   },
 };
@@ -62,8 +62,8 @@ export const changes = {
 function form(what, q, mode) {
   const kind = select('what', [['all', 'all entries'], ['tag', 'a tag or name'], ['concept', 'a concept'], ['statement', 'a statement']], what);
   const text = h('input', { id: 'watched', type: 'text', value: q, autocomplete: 'off', spellcheck: 'false' });
-  const how = select('mode', [['specialise', 'the same or narrower'], ['cover', 'the same or broader'], ['any', 'any that is related']], mode);
-  const fields = [field('What', text), field('Mode', how)];
+  const how = select('mode', [['specialise', 'same or narrower'], ['cover', 'same or broader'], ['any', 'any related']], mode);
+  const fields = [field('Query', text), field('Mode', how)];
   const fit = () => {
     fields[0].hidden = kind.value === 'all';
     fields[1].hidden = kind.value === 'all' || kind.value === 'tag';
@@ -73,7 +73,7 @@ function form(what, q, mode) {
   return h('form', { class: 'line', submit: (/** @type {SubmitEvent} */ event) => {
     event.preventDefault();
     go(link('changes', kind.value === 'all' ? {} : { what: kind.value, q: text.value.trim(), mode: kind.value === 'tag' ? '' : how.value }));
-  } }, field('Follow', kind), ...fields, h('button', { class: 'main' }, 'Follow'));
+  } }, field('Watch', kind), ...fields, h('button', { class: 'main' }, 'Watch'));
 }
 
 /**
@@ -95,7 +95,7 @@ function catalogue(state, add) {
       page.removed.forEach(each => add('removed', entry(each)));
     }
     filling &&= page.more;
-    put(state, filling ? `Reading what there is: ${count(there)} entries so far…` : `Following ${count(there)} entries. What comes and goes from now on is below.`);
+    put(state, filling ? `Loading: ${count(there)} entries so far…` : `Watching ${count(there)} entries. Additions and removals appear below.`);
   };
 }
 
@@ -121,7 +121,7 @@ function answers(state, add) {
       }
     }
     const instances = new Set([...now.values()].map(each => each.id)).size;
-    put(state, `Following ${count(instances)} ${instances === 1 ? 'instance' : 'instances'} under ${count(new Set([...now.values()].map(each => each.tag)).size)} tags.`);
+    put(state, `Watching ${count(instances)} ${instances === 1 ? 'instance' : 'instances'} under ${count(new Set([...now.values()].map(each => each.tag)).size)} tags.`);
     if (before) {
       for (const [key, each] of now) {
         if (!before.has(key)) {

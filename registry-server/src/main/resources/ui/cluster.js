@@ -62,7 +62,7 @@ function memberTable() {
   return new Table('Members', [
     { head: 'Node', cell: (/** @type {Member} */ each) => said(each.id), mark: () => '' },
     { head: 'State', cell: each => pill(each.state), mark: each => each.state },
-    { head: 'Owns', cell: each => each.ringShare === undefined ? '–' : h('span', { class: 'share' }, bar(each.ringShare, percent(each.ringShare)), percent(each.ringShare)), mark: each => String(each.ringShare) },
+    { head: 'Ring share', cell: each => each.ringShare === undefined ? '–' : h('span', { class: 'share' }, bar(each.ringShare, percent(each.ringShare)), percent(each.ringShare)), mark: each => String(each.ringShare) },
     { head: 'Zone', cell: each => said(each.locality?.zone ?? '–') },
     { head: 'Address', cell: each => said(each.address, 'code') },
     { head: 'Incarnation', cell: each => String(each.incarnation) },
@@ -76,9 +76,9 @@ const COLOURS = 6;
 function zoneTable() {
   return new Table('Zones', [
     { head: 'Zone', cell: (/** @type {Zone} */ each) => [s('svg', { class: 'swatch', viewBox: '0 0 10 10', 'aria-hidden': 'true' },
-      s('circle', { class: 'zone-' + each.colour, cx: 5, cy: 5, r: 5 })), said(each.zone || 'none named')], mark: each => String(each.colour) },
+      s('circle', { class: 'zone-' + each.colour, cx: 5, cy: 5, r: 5 })), said(each.zone || 'no zone')], mark: each => String(each.colour) },
     { head: 'Nodes', cell: each => count(each.nodes) },
-    { head: 'Owns', cell: each => h('span', { class: 'share' }, bar(each.share, percent(each.share)), percent(each.share)), mark: each => String(each.share) },
+    { head: 'Ring share', cell: each => h('span', { class: 'share' }, bar(each.share, percent(each.share)), percent(each.share)), mark: each => String(each.share) },
   ], each => each.zone, 'No zones.');
 }
 
@@ -118,15 +118,15 @@ function told(members, figures) {
   const facts = [['Members', STATES.map(state => [state, members.filter(each => each.state === state).length])
     .filter(each => each[1]).map(each => each[1] + ' ' + String(each[0]).toLowerCase()).join(', ') || 'none']];
   if (owners.length > 0) {
-    facts.push(['Balance', `the fullest node owns ${(fullest / even).toFixed(2)}×, the emptiest ${(emptiest / even).toFixed(2)}× an even share`]);
+    facts.push(['Balance', `largest share ${(fullest / even).toFixed(2)}×, smallest ${(emptiest / even).toFixed(2)}× the average`]);
   }
   if (figures) {
     const moving = figures.value('tagbahn_ring_moving') > 0;
-    facts.push(['Moving', moving ? h('span', null, pill('moving'), ' entries change their owners') : 'nothing, as this node sees it']);
-    facts.push(['Owed to others', count(figures.value('tagbahn_hints_waiting')) + ' changes that nodes could not be told of yet']);
-    facts.push(['Here', `${count(figures.value('tagbahn_entries'))} entries, ${count(figures.value('tagbahn_instances'))} instances, ${count(figures.value('tagbahn_leases'))} leases`]);
+    facts.push(['Rebalancing', moving ? h('span', null, pill('moving'), ' entries are being transferred to new owners') : 'none seen by this node']);
+    facts.push(['Hinted handoff', count(figures.value('tagbahn_hints_waiting')) + ' writes queued for other nodes']);
+    facts.push(['On this node', `${count(figures.value('tagbahn_entries'))} entries, ${count(figures.value('tagbahn_instances'))} instances, ${count(figures.value('tagbahn_leases'))} leases`]);
   } else {
-    facts.push(['Moving', 'not told: this node’s figures can’t be read']);
+    facts.push(['Rebalancing', 'unknown: cannot read this node’s metrics']);
   }
   return facts.flatMap(([name, text]) => [h('dt', null, name), h('dd', null, text)]);
 }
@@ -154,7 +154,7 @@ function donut(members) {
     shape.append(s('title', null, name));
     return shape;
   });
-  return s('svg', { viewBox: '0 0 120 120', role: 'img', 'aria-label': `Ring of ${owners.length} nodes; the table of members says the same` },
+  return s('svg', { viewBox: '0 0 120 120', role: 'img', 'aria-label': `Ring of ${owners.length} nodes; the Members table has the same data` },
     s('circle', { class: 'arc-none', cx: 60, cy: 60, r: 44 }), ...arcs,
     s('text', { x: 60, y: 62, class: 'ring-count' }, String(owners.length)),
     s('text', { x: 60, y: 75, class: 'ring-word' }, owners.length === 1 ? 'node' : 'nodes'));
@@ -176,7 +176,7 @@ function arc(from, to) {
 /** @param {AbortSignal} signal */
 function ownersForm(signal) {
   const trouble = new Trouble();
-  const input = h('input', { id: 'owned', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'a name, an IRI, or a statement' });
+  const input = h('input', { id: 'owned', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'name, IRI or statement' });
   const owners = h('ol', { class: 'owners', 'aria-live': 'polite' });
   return h('form', {
     class: 'line',
@@ -193,5 +193,5 @@ function ownersForm(signal) {
         }
       }
     },
-  }, field('Who owns', input), h('button', null, 'Ask'), owners, trouble.element);
+  }, field('Owners of', input), h('button', null, 'Look up'), owners, trouble.element);
 }

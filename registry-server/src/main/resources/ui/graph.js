@@ -86,7 +86,7 @@ export function graph(asked, matches) {
       line('term ' + each, tag, 'part', '', each);
     }
     if (begins.length === 0 || both.length === 0) {
-      line(root, tag, 'part', used.size === 0 ? 'the same' : '', match.degree);
+      line(root, tag, 'part', used.size === 0 ? 'same' : '', match.degree);
     }
   }
   return { root, boxes, lines: [...lines.values()], left: matches.length - drawn };
@@ -179,7 +179,7 @@ export function explanation(asked, matches) {
   const axioms = lines.filter(each => each.kind === 'axiom').map(each => terms(each.title).map(short).join(' '));
   const svg = s('svg', {
     class: 'graph', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img', tabindex: 0,
-    'aria-label': `Explanation. Asked: ${shortTag(bare(asked))}. Axioms used: ${axioms.join('; ') || 'none'}. Tags: ${[...boxes.values()].filter(each => each.kind === 'tag').map(each => each.text).join('; ')}.`,
+    'aria-label': `Explanation. Query: ${shortTag(bare(asked))}. Axioms used: ${axioms.join('; ') || 'none'}. Tags: ${[...boxes.values()].filter(each => each.kind === 'tag').map(each => each.text).join('; ')}.`,
   }, s('defs', null, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 8, markerHeight: 8, orient: 'auto' },
     s('path', { d: 'M0 0.5 8 4 0 7.5z', class: 'arrow' }))),
   ...lines.map(each => drawnLine(each, boxes)), ...[...boxes.values()].map(drawnBox));

@@ -18,9 +18,9 @@ const PAGE = 100;
 
 /** @type {Record<string, string>} */
 const MEANS = {
-  up: 'It is handed out again, unless it says otherwise itself.',
-  draining: 'From now on it is handed out to nobody; calls that it has taken may end.',
-  'out-of-service': 'From now on it is handed out to nobody.',
+  up: 'Clears the override. Lookups return the instance again if its own status is up and it is healthy.',
+  draining: 'Lookups stop returning the instance. Calls in progress can finish.',
+  'out-of-service': 'Lookups stop returning the instance.',
 };
 
 /** @param {string} id */
@@ -76,13 +76,13 @@ function told(found) {
   const facts = [
     ['Service', [h('a', { href: link('services', { service: found.service }) }, said(found.service))]],
     ['Status', [pill(found.status), found.operatorStatus
-      ? h('span', null, ` an operator says ${found.operatorStatus.toLowerCase().replaceAll('_', ' ')}`, found.operatorReason ? [': ', said(found.operatorReason)] : null,
-        `; it says ${found.ownStatus.toLowerCase().replaceAll('_', ' ')} of itself`)
-      : found.health === 'FAILING' ? ' as its check fails' : ' as it says itself']],
+      ? h('span', null, ` operator override is ${found.operatorStatus.toLowerCase().replaceAll('_', ' ')}`, found.operatorReason ? [': ', said(found.operatorReason)] : null,
+        `; the instance reports ${found.ownStatus.toLowerCase().replaceAll('_', ' ')}`)
+      : found.health === 'FAILING' ? ' because its health check is failing' : ' reported by the instance']],
     ['Health', found.health ? [pill(found.health), ' ', said(found.healthReason ?? '')] : ['not checked']],
     ['Address', [said(found.host.includes(':') ? `[${found.host}]:${found.port}` : found.host + ':' + found.port, 'code')]],
-    ['Lease', [h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'left of the lease'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
-    ['Place', [said(place || 'none named')]],
+    ['Lease', [h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'lease remaining'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
+    ['Locality', [said(place || 'not set')]],
     ['Weight', [String(found.weight)]],
     ['Generation', [String(found.generation)]],
   ];
@@ -115,11 +115,11 @@ function statusForm(id, changed) {
       const why = reason.value.trim();
       await call('PUT', path(id) + '/status', { json: why ? { status, reason: why } : { status } });
       await changed();
-      return `${id} is now ${status.replaceAll('-', ' ')}, as an operator says.`;
+      return `Set ${id} to ${status.replaceAll('-', ' ')}.`;
     },
   });
-  return h('fieldset', { class: 'operate' }, h('legend', null, 'An operator’s word'),
-    field('Reason', reason, 'Seen by all who look at the instance.'),
+  return h('fieldset', { class: 'operate' }, h('legend', null, 'Status override'),
+    field('Reason', reason, 'Visible to anyone who can view the instance.'),
     h('div', { class: 'buttons' }, Object.keys(MEANS).map(each =>
       h('button', { type: 'button', 'data-status': each, click: () => ask(each) }, each.replaceAll('-', ' ')))));
 }

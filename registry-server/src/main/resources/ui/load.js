@@ -16,24 +16,24 @@ const KEPT = 60;
  * @type {{ name: string, unit: string, rate?: boolean, warns?: boolean, of: (figures: Figures) => number }[]}
  */
 const LINES = [
-  { name: 'Calls answered', unit: '/s', rate: true, of: f => f.value('tagbahn_calls_total') },
+  { name: 'Calls served', unit: '/s', rate: true, of: f => f.value('tagbahn_calls_total') },
   { name: 'Calls in flight', unit: '', of: f => f.value('tagbahn_calls_in_flight') },
-  { name: 'Turned away', unit: '/s', rate: true, warns: true, of: f => f.value('tagbahn_signals_total') },
-  { name: 'Not allowed', unit: '/s', rate: true, warns: true, of: f => f.value('tagbahn_denials_total') },
-  { name: 'Requests over HTTP', unit: '/s', rate: true, of: f => f.value('tagbahn_http_requests_total') },
+  { name: 'Calls shed', unit: '/s', rate: true, warns: true, of: f => f.value('tagbahn_signals_total') },
+  { name: 'Access denied', unit: '/s', rate: true, warns: true, of: f => f.value('tagbahn_denials_total') },
+  { name: 'HTTP requests', unit: '/s', rate: true, of: f => f.value('tagbahn_http_requests_total') },
   { name: 'Leases expired', unit: '/s', rate: true, warns: true, of: f => f.value('tagbahn_leases_expired_total') },
-  { name: 'Writes waiting', unit: '', of: f => f.value('tagbahn_writes_waiting') },
-  { name: 'Questions by meaning', unit: '/s', rate: true, of: f => f.value('tagbahn_inference_questions_total') },
+  { name: 'Writes queued', unit: '', of: f => f.value('tagbahn_writes_waiting') },
+  { name: 'Semantic queries', unit: '/s', rate: true, of: f => f.value('tagbahn_inference_questions_total') },
 ];
 
 /** @type {Record<string, string>} */
 const DECISIONS = {
-  admitted: 'answered',
-  shed: 'more came than can be answered',
-  late: 'waited too long for others’ good',
-  crowded: 'too many wait for other nodes',
-  over_quota: 'their caller has used up its share',
-  expired: 'their deadline had passed',
+  admitted: 'admitted',
+  shed: 'shed: over capacity',
+  late: 'shed: queued too long',
+  crowded: 'shed: concurrency limit reached',
+  over_quota: 'rejected: caller over quota',
+  expired: 'dropped: deadline exceeded',
 };
 
 /** @type {import('./ui.js').View} */
@@ -44,21 +44,21 @@ export const load = {
     const trouble = new Trouble();
     const verdict = h('p', { class: 'verdict', 'aria-live': 'polite' }, 'Loading…');
     const cards = LINES.map(each => ({ line: each, value: h('strong', null, '–'), chart: h('div') }));
-    const doors = new Table('Calls at the door', [
-      { head: 'Calls', cell: (/** @type {Door} */ each) => DECISIONS[each.decision] ?? each.decision },
+    const doors = new Table('Admission decisions', [
+      { head: 'Decision', cell: (/** @type {Door} */ each) => DECISIONS[each.decision] ?? each.decision },
       { head: 'Per second', cell: each => rate(each.perSecond) },
-      { head: 'Since it started', cell: each => count(each.total) },
-    ], each => each.decision, 'The node tells no figures.');
+      { head: 'Since startup', cell: each => count(each.total) },
+    ], each => each.decision, 'No metrics are available.');
     const facts = h('dl', { class: 'facts' });
     /** @type {Figures[]} */
     const kept = [];
     root.append(trouble.element, verdict,
       h('div', { class: 'cards' }, cards.map(each => h('div', { class: 'card' }, h('span', null, each.line.name), each.value, each.chart))),
-      h('section', null, h('h2', null, 'At the door'), doors.element), h('section', null, h('h2', null, 'Node'), facts));
+      h('section', null, h('h2', null, 'Admission control'), doors.element), h('section', null, h('h2', null, 'Node'), facts));
     void poll(signal, FIGURES_MILLIS, async () => {
       const [figures, status] = await Promise.all([read(signal), get('/v1/status', {}, signal)]);
       if (!figures) {
-        put(verdict, 'This node’s figures can’t be read: it shows none, or not without a token.');
+        put(verdict, 'Cannot read this node’s metrics. They are disabled or require a token.');
         doors.show([]);
         return;
       }
@@ -75,12 +75,12 @@ export const load = {
       }
       doors.show(byDecision(figures, before));
       put(facts, ...[
-        ['Connections', [...figures.by('tagbahn_connections', 'port')].map(([port, n]) => `${count(n)} at the port for ${port}`).join(', ') + `, ${count(figures.value('tagbahn_http_connections'))} for HTTP`],
-        ['May wait for other nodes', [...figures.by('tagbahn_admission_waiting_limit', 'calls')].map(([calls, n]) => `${count(n)} ${calls}`).join(', ')],
-        ['Watches', `${count(figures.value('tagbahn_watch_readers'))} readers of ${count(figures.value('tagbahn_watch_questions'))} questions, ${count(figures.value('tagbahn_http_streams'))} streams over HTTP`],
+        ['Connections', [...figures.by('tagbahn_connections', 'port')].map(([port, n]) => `${count(n)} on the ${port} port`).join(', ') + `, ${count(figures.value('tagbahn_http_connections'))} on the HTTP port`],
+        ['Concurrency limits', [...figures.by('tagbahn_admission_waiting_limit', 'calls')].map(([calls, n]) => `${count(n)} ${calls}`).join(', ')],
+        ['Watches', `${count(figures.value('tagbahn_watch_readers'))} watchers of ${count(figures.value('tagbahn_watch_questions'))} queries, ${count(figures.value('tagbahn_http_streams'))} HTTP streams`],
         ['Ontologies', `${count(figures.value('tagbahn_ontologies'))}, compiled in ${(figures.value('tagbahn_inference_compile_seconds') * 1000).toFixed(1)} ms`],
-        ['Repair', [...figures.by('tagbahn_repair_rounds_total', 'outcome')].map(([outcome, n]) => `${count(n)} rounds ${outcome}`).join(', ')],
-        ['Held here', `${status.tags < 0 ? 'not told' : `${count(status.tags)} entries, ${count(status.instances)} instances`}; ${status.replicas} copies of each are wanted`],
+        ['Anti-entropy', [...figures.by('tagbahn_repair_rounds_total', 'outcome')].map(([outcome, n]) => `${count(n)} rounds ${outcome}`).join(', ')],
+        ['On this node', `${status.tags < 0 ? 'unknown' : `${count(status.tags)} entries, ${count(status.instances)} instances`}; replication factor ${status.replicas}`],
       ].flatMap(([name, text]) => [h('dt', null, name), h('dd', null, text)]));
     }, problem => trouble.show(problem));
   },
@@ -136,17 +136,17 @@ function byDecision(now, before) {
 function judged(now, before) {
   const away = before ? now.value('tagbahn_signals_total') - before.value('tagbahn_signals_total') : 0;
   if (now.value('tagbahn_ready') === 0) {
-    return [pill('not ready'), ' The node answers nothing about what is registered yet.'];
+    return [pill('not ready'), ' The node is not serving lookups yet.'];
   }
   if (now.value('tagbahn_leases_held') > 0) {
-    return [pill('holding'), ' Too many leases ended at once: they are held past their end until it is known why.'];
+    return [pill('self-preservation'), ' Lease expiry is paused because too many leases lapsed at once.'];
   }
   if (before && away > 0) {
     const signals = [...now.by('tagbahn_signals_total', 'signal')].map(([signal, n]) => [signal, n - (before.by('tagbahn_signals_total', 'signal').get(signal) ?? 0)])
       .filter(each => Number(each[1]) > 0).map(each => `${each[1]} ${String(each[0]).replaceAll('_', ' ')}`).join(', ');
-    return [pill('overloaded'), ` Calls are turned away: ${signals} since the last look.`];
+    return [pill('overloaded'), ` The node is shedding load: ${signals} since the last refresh.`];
   }
-  return [pill('calm'), ' All calls that come are answered.'];
+  return [pill('healthy'), ' The node is serving all calls.'];
 }
 
 /** @param {number[]} points */

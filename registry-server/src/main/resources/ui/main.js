@@ -71,7 +71,7 @@ async function status() {
   const node = await get('/v1/status');
   put(byId('node'), said(node.id), ' ', pill(node.ready ? 'ready' : 'not ready'),
     h('small', null, ` ${node.version} · up ${duration(node.uptimeMillis)}`));
-  banner('unready', node.ready ? null : ['This node is not ready: it answers nothing about what is registered yet. Other nodes may.']);
+  banner('unready', node.ready ? null : ['This node is not ready to serve lookups. Wait, or try another node.']);
 }
 
 function keys() {
@@ -104,7 +104,7 @@ function connected() {
   connection.addEventListener('lost', () => {
     lostAt ||= new Date().toLocaleTimeString();
     document.body.classList.add('lost');
-    banner('gone', [`No connection to the node since ${lostAt}: what is shown may be old. It is tried again by itself.`]);
+    banner('gone', [`No connection to the node since ${lostAt}. The data shown may be stale. Reconnecting…`]);
   });
   connection.addEventListener('back', () => {
     lostAt = '';
@@ -112,7 +112,7 @@ function connected() {
     banner('gone', null);
   });
   connection.addEventListener('denied', () => {
-    banner('refused', [token() ? 'The token does not hold here. ' : 'A token is needed here. ',
+    banner('refused', [token() ? 'The token is invalid. ' : 'A token is required. ',
       h('button', { type: 'button', click: () => askToken() }, 'Token…')]);
   });
   connection.addEventListener('token', () => {
@@ -130,7 +130,7 @@ keys();
 connected();
 addEventListener('hashchange', () => show(true));
 addEventListener('unhandledrejection', event => {
-  banner('failed', ['The console has failed at something: ' + event.reason + '. Load it again.']);
+  banner('failed', ['Unexpected console error: ' + event.reason + '. Reload the page.']);
 });
 show(false);
 void poll(new AbortController().signal, STATUS_MILLIS, status, () => {});

@@ -19,7 +19,7 @@ const LIMIT_MAX = 10_000;
 /** @type {import('./ui.js').View} */
 export const meaning = {
   id: 'meaning',
-  title: 'Meaning',
+  title: 'Concepts',
   show(root, params, signal) {
     const question = {
       kind: params.get('kind') === 'statement' ? 'statement' : 'concept',
@@ -34,8 +34,8 @@ export const meaning = {
     if (question.q) {
       void ask(question, LIMIT, answer, trouble, signal);
     } else {
-      put(answer, h('p', { class: 'empty' }, 'Ask for a concept, such as ', h('code', null, 'http://example.org/Work'), ', or for a statement, such as ',
-        h('code', null, '<http://example.org/Work> <http://example.org/hasGenre> <http://example.org/Horror>'), '; “*” stands for any term.'));
+      put(answer, h('p', { class: 'empty' }, 'Enter a concept, such as ', h('code', null, 'http://example.org/Work'), ', or a statement, such as ',
+        h('code', null, '<http://example.org/Work> <http://example.org/hasGenre> <http://example.org/Horror>'), '. “*” matches any term.'));
     }
   },
 };
@@ -44,7 +44,7 @@ export const meaning = {
 function form(question) {
   const kind = select('kind', [['concept', 'concept'], ['statement', 'statement']], question.kind);
   const text = h('input', { id: 'question', type: 'text', value: question.q, autocomplete: 'off', spellcheck: 'false', required: true });
-  const mode = select('mode', [['specialise', 'the same or narrower'], ['cover', 'the same or broader'], ['any', 'any that is related']], question.mode);
+  const mode = select('mode', [['specialise', 'same or narrower'], ['cover', 'same or broader'], ['any', 'any related']], question.mode);
   const near = h('input', { id: 'near', type: 'text', value: question.near, autocomplete: 'off', spellcheck: 'false', placeholder: 'zone=Z,node=N' });
   const subjects = h('input', { id: 'subjects', type: 'checkbox', checked: question.subjects === 'true' });
   const own = prefixText().split(/\s+/).filter(each => each.includes('='));
@@ -54,9 +54,9 @@ function form(question) {
     keepPrefixes(prefixes.value);
     go(link('meaning', { kind: kind.value, q: text.value.trim(), mode: mode.value, near: near.value.trim(), subjects: subjects.checked ? 'true' : '' }));
   } },
-  h('div', { class: 'line' }, field('Ask for a', kind), field('Terms', text), field('Mode', mode), field('Nearest to', near),
-    h('div', { class: 'field check' }, subjects, h('label', { for: 'subjects' }, 'statements about it, too')), h('button', { class: 'main' }, 'Ask')),
-  h('details', null, h('summary', null, `Prefixes (${own.length})`), field('Prefixes', prefixes, 'prefix=IRI, separated by blanks; an empty prefix is “:”. Kept in this browser.')));
+  h('div', { class: 'line' }, field('Query type', kind), field('Terms', text), field('Mode', mode), field('Nearest to', near),
+    h('div', { class: 'field check' }, subjects, h('label', { for: 'subjects' }, 'Match statement subjects')), h('button', { class: 'main' }, 'Search')),
+  h('details', null, h('summary', null, `Prefixes (${own.length})`), field('Prefixes', prefixes, 'Space-separated prefix=IRI pairs. An empty prefix defines “:”. Saved in this browser.')));
 }
 
 /**
@@ -68,7 +68,7 @@ function form(question) {
  */
 async function ask(question, limit, answer, trouble, signal) {
   const asked = question.kind === 'statement' ? expandedStatement(question.q) : expanded(question.q.trim());
-  put(answer, h('p', { class: 'empty' }, 'Asking…'));
+  put(answer, h('p', { class: 'empty' }, 'Searching…'));
   try {
     /** @type {Matches} */
     const found = await get('/v1/matches', { [question.kind]: asked, mode: question.mode, near: question.near, subjects: question.subjects === 'true', explain: true, limit }, signal);
@@ -80,7 +80,7 @@ async function ask(question, limit, answer, trouble, signal) {
     }
     put(answer);
     if (error instanceof Problem && error.type === 'no-peers-available') {
-      put(answer, h('p', { class: 'empty' }, 'Nothing that is registered answers this.'));
+      put(answer, h('p', { class: 'empty' }, 'No registered tag matches this query.'));
     } else {
       trouble.show(error);
     }
@@ -103,7 +103,7 @@ function show(question, asked, found, limit, answer, trouble, signal) {
   let chosen = null;
   const draw = () => {
     const drawn = explanation(asked, chosen ? [chosen] : found.matches);
-    put(drawing, drawn.svg, drawn.left > 0 && h('p', { class: 'note' }, `${drawn.left} more are not drawn: choose “why” at one of them.`));
+    put(drawing, drawn.svg, drawn.left > 0 && h('p', { class: 'note' }, `${drawn.left} more matches are not drawn. Select “why” in the table to see one.`));
     put(why, ...(chosen?.explanation ?? []).map(each => h('li', null, axiom(each))));
     why.hidden = !chosen;
     for (const button of answer.querySelectorAll('button[data-why]')) {
@@ -114,21 +114,21 @@ function show(question, asked, found, limit, answer, trouble, signal) {
     { head: 'Tag', cell: (/** @type {Match} */ each) => tagText(each.tag) },
     { head: 'Degree', cell: each => pill(each.degree) },
     { head: 'Distance', cell: each => String(each.distance) },
-    { head: 'Carried by', cell: each => (each.instances.length ? carriers(each.instances, signal) : 'nobody who is up') },
+    { head: 'Instances', cell: each => (each.instances.length ? carriers(each.instances, signal) : 'none available') },
     { head: 'Why', cell: each => h('button', { type: 'button', 'data-why': each.tag, 'aria-pressed': 'false', 'aria-label': 'Why ' + each.tag, click: () => {
       chosen = chosen === each ? null : each;
       draw();
     } }, 'why') },
-  ], each => each.tag, 'Nothing that is registered answers this.');
+  ], each => each.tag, 'No registered tag matches this query.');
   table.show(found.matches);
   put(answer,
-    found.degraded && h('p', { class: 'note' }, 'Some may be missing: not all nodes have answered.'),
+    found.degraded && h('p', { class: 'note' }, 'Results may be incomplete: some nodes did not respond.'),
     ...found.diagnostics.map(each => h('p', { class: 'note' }, said(each))),
-    found.matches.length > 0 && h('section', null, h('h2', null, 'Why'), drawing, why),
+    found.matches.length > 0 && h('section', null, h('h2', null, 'Explanation'), drawing, why),
     h('section', null, h('h2', null, `${found.matches.length} ${found.matches.length === 1 ? 'tag matches' : 'tags match'}`), table.element,
       found.matches.length >= limit && limit < LIMIT_MAX && h('button', { type: 'button', class: 'more', click: () => void ask(question, Math.min(LIMIT_MAX, limit + LIMIT), answer, trouble, signal) }, 'More')),
-    h('p', { class: 'note' }, 'Answered under the set of ontologies ', said(found.ontologyVersion.slice(0, 16) || '–', 'code'), ' · ',
-      h('a', { href: link('changes', { what: question.kind, q: question.q, mode: question.mode }) }, 'Watch the answer')));
+    h('p', { class: 'note' }, 'Ontology version ', said(found.ontologyVersion.slice(0, 16) || '–', 'code'), ' · ',
+      h('a', { href: link('changes', { what: question.kind, q: question.q, mode: question.mode }) }, 'Watch this query')));
   draw();
 }
 

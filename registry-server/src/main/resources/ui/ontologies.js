@@ -44,9 +44,9 @@ export const ontologies = {
       { head: 'Triples', cell: each => count(each.triples) },
       { head: 'Concepts', cell: each => count(each.concepts) },
       { head: 'Properties', cell: each => count(each.properties) },
-      { head: 'Content', cell: each => said(each.contentHash.slice(0, 12), 'code') },
+      { head: 'Content hash', cell: each => said(each.contentHash.slice(0, 12), 'code') },
       { head: 'Remove', cell: each => h('button', { type: 'button', class: 'quiet danger', 'aria-label': 'Remove ' + each.iri, click: () => remove(each, refresh) }, 'Remove…'), mark: () => '' },
-    ], each => each.iri, 'There are no ontologies: tags match by being the same.');
+    ], each => each.iri, 'No ontologies are loaded, so tags only match exactly.');
     const more = h('button', { type: 'button', class: 'more', hidden: true, click: () => {
       most += PAGE;
       list();
@@ -55,7 +55,7 @@ export const ontologies = {
       table.show(all.slice(0, most));
       more.hidden = all.length <= most;
     };
-    root.append(trouble.element, h('section', { 'aria-label': 'In force' }, table.element, more), form(refresh, signal));
+    root.append(trouble.element, h('section', { 'aria-label': 'Loaded ontologies' }, table.element, more), form(refresh, signal));
     void poll(signal, ONTOLOGIES_MILLIS, refresh, problem => trouble.show(problem));
   },
 };
@@ -67,13 +67,13 @@ export const ontologies = {
 function remove(info, refresh) {
   confirm({
     title: 'Remove the ontology?',
-    text: [said(info.iri), `: its ${count(info.concepts)} concepts and ${count(info.properties)} properties lose what it says of them. Tags stay as they are, but match less.`],
+    text: [said(info.iri), `: its axioms about ${count(info.concepts)} concepts and ${count(info.properties)} properties will no longer apply. Tags stay registered, but may match fewer queries.`],
     button: 'Remove',
     danger: true,
     act: async () => {
       await call('DELETE', path(info.iri));
       await refresh();
-      return info.iri + ' is removed.';
+      return 'Removed ' + info.iri + '.';
     },
   });
 }
@@ -88,7 +88,7 @@ async function document_(iri, signal) {
   dialog(iri, [trouble.element, content], 'details');
   try {
     const whole = await text('GET', path(iri), { accept: '*/*', signal });
-    put(content, whole.length > SHOWN_MAX ? whole.slice(0, SHOWN_MAX) + '\n… and ' + count(whole.length - SHOWN_MAX) + ' characters more' : whole);
+    put(content, whole.length > SHOWN_MAX ? whole.slice(0, SHOWN_MAX) + '\n… and ' + count(whole.length - SHOWN_MAX) + ' more characters' : whole);
   } catch (error) {
     put(content);
     trouble.show(error);
@@ -113,25 +113,25 @@ function form(refresh, signal) {
     type.value = ENDINGS[chosen?.name.split('.').pop()?.toLowerCase() ?? ''] ?? type.value;
     content.required = chosen === null;
     content.disabled = chosen !== null;
-    content.placeholder = chosen ? 'the content of ' + chosen.name : '';
+    content.placeholder = chosen ? 'contents of ' + chosen.name : '';
   });
   const send = (/** @type {boolean} */ dryRun) =>
     /** @type {Promise<Receipt>} */ (call('PUT', path(iri.value.trim()), { query: { dryRun }, body: chosen ?? content.value, type: type.value, signal }));
-  const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put' }, 'Put into force…')];
-  return h('section', null, h('h2', null, 'Put an ontology'),
+  const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put' }, 'Upload…')];
+  return h('section', null, h('h2', null, 'Upload an ontology'),
     h('form', { class: 'put', submit: async (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       trouble.show(null);
       put(outcome);
       if (/** @type {HTMLButtonElement | null} */ (event.submitter)?.value === 'put') {
         confirm({
-          title: 'Put it into force?',
-          text: [said(iri.value.trim()), ' comes into force on all nodes, in the place of what was put under this IRI before.'],
-          button: 'Put into force',
+          title: 'Upload the ontology?',
+          text: [said(iri.value.trim()), ' will take effect on all nodes and replace any ontology with this IRI.'],
+          button: 'Upload',
           act: async () => {
             put(outcome, ...told(await send(false), false));
             await refresh();
-            return iri.value.trim() + ' is in force.';
+            return 'Uploaded ' + iri.value.trim() + '.';
           },
         });
         return;
@@ -144,7 +144,7 @@ function form(refresh, signal) {
       } finally {
         buttons.forEach(each => { each.disabled = false; });
       }
-    } }, h('div', { class: 'line' }, field('IRI', iri), field('Format', type), field('File', file)), field('or its text', content),
+    } }, h('div', { class: 'line' }, field('IRI', iri), field('Format', type), field('File', file)), field('Or paste the document', content),
     trouble.element, h('div', { class: 'buttons' }, ...buttons)), outcome);
 }
 
@@ -154,9 +154,9 @@ function form(refresh, signal) {
  */
 function told(receipt, dry) {
   const { info, effect } = receipt;
-  return [h('h3', null, dry ? 'What it would do' : 'What was done'),
+  return [h('h3', null, dry ? 'Dry run result' : 'Upload result'),
     h('p', null, `${count(info.triples)} triples, ${count(info.concepts)} concepts, ${count(info.properties)} properties.`),
-    effect ? h('p', null, `${count(effect.tagsGaining)} registered tags would answer more questions, ${count(effect.tagsLosing)} would answer fewer.`) : null,
+    effect ? h('p', null, `${count(effect.tagsGaining)} registered tags would match more queries, ${count(effect.tagsLosing)} would match fewer.`) : null,
     effect && effect.examples.length > 0 ? h('ul', null, effect.examples.slice(0, PAGE).map(each => h('li', null, said(each)))) : null,
     receipt.warnings.length > 0 ? h('h3', null, 'Warnings') : null,
     receipt.warnings.length > 0 ? h('ul', { class: 'warnings' }, receipt.warnings.slice(0, PAGE).map(each => h('li', null, said(each)))) : null];

@@ -51,7 +51,7 @@ function names(prefix, chosen, signal) {
     }
     shown = JSON.stringify(items);
     const focused = document.activeElement instanceof HTMLElement && list.contains(document.activeElement) ? document.activeElement.dataset.name : undefined;
-    put(list, items.length === 0 ? h('li', { class: 'empty' }, prefix ? 'No service begins so.' : 'No services are registered.') : null,
+    put(list, items.length === 0 ? h('li', { class: 'empty' }, prefix ? 'No service name starts with this prefix.' : 'No services are registered.') : null,
       ...items.map(each => h('li', null, h('a', {
         href: link('services', { service: each, prefix }),
         'data-name': each,
@@ -61,7 +61,7 @@ function names(prefix, chosen, signal) {
       [...list.querySelectorAll('a')].find(each => each.dataset.name === focused)?.focus();
     }
   }, trouble);
-  const input = h('input', { id: 'prefix', type: 'search', value: prefix, autocomplete: 'off', spellcheck: 'false', placeholder: 'begins with…' });
+  const input = h('input', { id: 'prefix', type: 'search', value: prefix, autocomplete: 'off', spellcheck: 'false', placeholder: 'starts with…' });
   void poll(signal, INSTANCES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
   return h('section', { class: 'pane-names', 'aria-label': 'Services' },
     h('form', { class: 'line', role: 'search', submit: (/** @type {SubmitEvent} */ event) => {
@@ -89,7 +89,7 @@ function instances(service, filter, prefix, signal) {
     { head: 'Lease left', cell: each => duration(Math.max(0, each.leaseLeftMillis)) },
     { head: 'Zone', cell: each => said(each.locality?.zone ?? '–') },
     { head: 'Tags', cell: each => String(each.tags.length) },
-  ], each => each.id, filters ? 'No instance fits.' : 'No instances are registered.');
+  ], each => each.id, filters ? 'No instances match the filter.' : 'No instances are registered.');
   const paged = new Paged(cursor => page(service, filter, cursor, signal, note), items => table.show(items), trouble);
   void poll(signal, INSTANCES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
 
@@ -108,8 +108,8 @@ function instances(service, filter, prefix, signal) {
 
 /** @param {Registration} each */
 function state(each) {
-  return [pill(each.status), each.operatorStatus ? h('small', null, ' by an operator', each.operatorReason ? [': ', said(each.operatorReason)] : null) : null,
-    each.health === 'FAILING' ? h('small', null, ' its check fails: ', said(each.healthReason ?? '')) : null];
+  return [pill(each.status), each.operatorStatus ? h('small', null, ' operator override', each.operatorReason ? [': ', said(each.operatorReason)] : null) : null,
+    each.health === 'FAILING' ? h('small', null, ' health check failing: ', said(each.healthReason ?? '')) : null];
 }
 
 /**
@@ -140,6 +140,6 @@ async function page(service, filter, cursor, signal, note) {
     throw new Problem(0, {});
   }
   note.hidden = !degraded && !(next && items.length === 0);
-  put(note, degraded ? 'Some may be missing: not all nodes have answered.' : `None among the first ${LOOKS_MAX * LOOK} registrations; “More” looks on.`);
+  put(note, degraded ? 'Results may be incomplete: some nodes did not respond.' : `No match in the first ${LOOKS_MAX * LOOK} registrations. Select “More” to keep searching.`);
   return { items, next };
 }

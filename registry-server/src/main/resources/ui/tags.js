@@ -17,12 +17,12 @@ export const tags = {
   show(root, params, signal) {
     const asked = params.get('q') ?? '';
     const exact = params.get('exact') === 'true';
-    const input = h('input', { id: 'tag', type: 'search', value: asked, autocomplete: 'off', spellcheck: 'false', placeholder: 'a name, an IRI, or a statement' });
-    const how = select('how', [['', 'begins with'], ['true', 'is exactly']], exact ? 'true' : '');
+    const input = h('input', { id: 'tag', type: 'search', value: asked, autocomplete: 'off', spellcheck: 'false', placeholder: 'name, IRI or statement' });
+    const how = select('how', [['', 'starts with'], ['true', 'is exactly']], exact ? 'true' : '');
     root.append(h('form', { class: 'line', role: 'search', submit: (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       go(link('tags', { q: how.value ? expandedTag(input.value) : input.value, exact: how.value }));
-    } }, field('Find', how), field('Tag or name', input), h('button', { class: 'main' }, 'Search')));
+    } }, field('Match', how), field('Tag or name', input), h('button', { class: 'main' }, 'Search')));
     if (exact && asked) {
       one(root, asked, signal);
     } else {
@@ -49,7 +49,7 @@ function many(root, prefix, signal) {
     }
     shown = JSON.stringify(items);
     const focused = document.activeElement instanceof HTMLElement && list.contains(document.activeElement) ? document.activeElement.dataset.name : undefined;
-    put(list, items.length === 0 ? h('li', { class: 'empty' }, prefix ? 'Nothing that is registered begins so. Statements begin with “<”.' : 'Nothing is registered.') : null,
+    put(list, items.length === 0 ? h('li', { class: 'empty' }, prefix ? 'No name or tag starts with this prefix. Statements start with “<”.' : 'Nothing is registered.') : null,
       ...items.map(each => h('li', null, h('a', { href: link('tags', { q: each, exact: 'true' }), 'data-name': each }, said(each)))));
     if (focused !== undefined) {
       [...list.querySelectorAll('a')].find(each => each.dataset.name === focused)?.focus();
@@ -70,21 +70,21 @@ function one(root, tag, signal) {
   const owners = h('p', { class: 'note' });
   let shown = '';
   root.append(h('h2', null, said(tag)), owners, trouble.element, found,
-    h('p', { class: 'note' }, h('a', { href: link('meaning', tag.startsWith('<') ? { kind: 'statement', q: tag } : { kind: 'concept', q: tag }) }, 'Ask for it by meaning'), ' · ',
-      h('a', { href: link('changes', { what: 'tag', q: tag }) }, 'Watch it')));
+    h('p', { class: 'note' }, h('a', { href: link('meaning', tag.startsWith('<') ? { kind: 'statement', q: tag } : { kind: 'concept', q: tag }) }, 'Find related tags'), ' · ',
+      h('a', { href: link('changes', { what: 'tag', q: tag }) }, 'Watch this tag')));
   void poll(signal, ENTRIES_MILLIS, async () => {
     const [lookup, owning] = await Promise.all([get('/v1/lookups', { tag }, signal), get('/v1/owners', { tag }, signal)]);
     put(owners, 'Owned by ', ...owning.owners.flatMap((/** @type {string} */ each, /** @type {number} */ i) => [i ? ', ' : '', said(each)]));
     const instances = lookup.tags[0]?.instances ?? [];
     if (shown !== JSON.stringify(instances)) {
       shown = JSON.stringify(instances);
-      put(found, h('p', null, instances.length === 0 ? 'Nobody who is up carries it exactly so.'
-        : `${instances.length} ${instances.length === 1 ? 'instance that is up carries' : 'instances that are up carry'} it:`), carriers(instances, signal));
+      put(found, h('p', null, instances.length === 0 ? 'No available instance has this exact tag.'
+        : `${instances.length} ${instances.length === 1 ? 'available instance has' : 'available instances have'} this tag:`), carriers(instances, signal));
     }
   }, problem => {
     if (problem instanceof Problem && problem.type === 'no-peers-available') {
       shown = '';
-      put(found, h('p', null, 'Nobody who is up carries it exactly so.'));
+      put(found, h('p', null, 'No available instance has this exact tag.'));
       trouble.show(null);
     } else {
       trouble.show(problem);

@@ -17,7 +17,7 @@ import { field, h, put } from './dom.js';
  */
 export function words(problem) {
   const at = problem.field ? problem.field + ': ' : '';
-  const wait = problem.retryAfterMillis ? ` (asked again in ${Math.ceil(problem.retryAfterMillis / 1000)} s)` : '';
+  const wait = problem.retryAfterMillis ? ` (retrying in ${Math.ceil(problem.retryAfterMillis / 1000)} s)` : '';
   return `${problem.title}. ${at}${problem.message}${wait}`;
 }
 
@@ -87,7 +87,7 @@ export function dialog(title, content, kind) {
 export function tokenField() {
   const input = h('input', { id: 'token-text', type: 'password', autocomplete: 'off', spellcheck: 'false' });
   input.value = token();
-  return { input, element: field('Token', input, 'Kept in this tab only, until it is closed.') };
+  return { input, element: field('Token', input, 'Stored only in this tab, until you close it.') };
 }
 
 /** Asks for the token. */
@@ -100,14 +100,14 @@ export function askToken() {
     method: 'dialog',
     submit: () => {
       keepToken(input.value.trim());
-      tell(input.value.trim() ? 'The token is kept in this tab.' : 'There is no token now.');
+      tell(input.value.trim() ? 'Token saved for this tab.' : 'Token cleared.');
     },
   }, element, h('div', { class: 'buttons' },
     h('button', { type: 'button', class: 'quiet', click: () => {
       input.value = '';
       form.requestSubmit();
-    } }, 'Forget it'),
-    h('button', { class: 'main' }, 'Keep')));
+    } }, 'Clear'),
+    h('button', { class: 'main' }, 'Save')));
   dialog('Token', [form], 'small');
   input.focus();
 }
