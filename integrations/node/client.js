@@ -380,7 +380,7 @@ function critical(context) {
 function within(millis, method, promise) {
   let timer;
   const late = new Promise((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${method}: no answer within ${Math.floor(millis)} ms`)), millis);
+    timer = setTimeout(() => reject(new Error(`${method}: no response within ${Math.floor(millis)} ms`)), millis);
   });
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }

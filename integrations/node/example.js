@@ -29,12 +29,12 @@ async function main() {
       [BOOK, HORROR_BOOK],
       { leaseMillis: 3000, onEvent: (event) => console.log(`lease: ${event}`) },
     );
-    console.log(`registered ${lease.grant.instanceId}, a heartbeat every ${lease.grant.heartbeatMillis} ms`);
+    console.log(`registered ${lease.grant.instanceId}, heartbeat every ${lease.grant.heartbeatMillis} ms`);
 
     const receipt = await registry.putOntology({
       iri: 'http://example.org/obras', document: Buffer.from(ONTOLOGY), mediaType: 'text/turtle',
     });
-    console.log(`ontology of ${receipt.info.triples} triples`);
+    console.log(`loaded an ontology with ${receipt.info.triples} triples`);
 
     const named = await registry.discover('bookshop');
     console.log(`bookshop at ${named.peers.map(address).join(', ')}`);
@@ -51,7 +51,7 @@ async function main() {
     const gone = new Promise((resolve) => { told = resolve; });
     const watch = registry.watch({ serviceTags: ['bookshop'] }, ({ tags }) => {
       const peers = tags.peers.bookshop || [];
-      console.log(`watched: ${peers.length} instances`);
+      console.log(`watch update: ${peers.length} instances`);
       if (peers.length === 0) {
         told();
       }
@@ -63,7 +63,7 @@ async function main() {
     try {
       await registry.discover('bookshop');
     } catch (error) {
-      console.log(error instanceof types.NoPeersAvailable ? 'deregistered: nobody offers it' : error.message);
+      console.log(error instanceof types.NoPeersAvailable ? 'deregistered: no instances available' : error.message);
     }
     await registry.removeOntology('http://example.org/obras');
   } finally {

@@ -37,7 +37,7 @@ function connect(options = {}) {
     pending.clear();
   };
   connection.on('error', failAll);
-  connection.on('timeout', () => failAll(new Error(`no connection to ${host}:${port}`)));
+  connection.on('timeout', () => failAll(new Error(`timed out connecting to ${host}:${port}`)));
   connection.on('close', () => failAll(new Error(`the connection to ${host}:${port} was closed`)));
 
   return {
@@ -51,7 +51,7 @@ function connect(options = {}) {
           end(value);
         };
         const fail = settle(reject);
-        const timer = setTimeout(() => fail(new Error(`${method}: no answer in time`)), timeoutMillis);
+        const timer = setTimeout(() => fail(new Error(`${method}: no response within ${timeoutMillis} ms`)), timeoutMillis);
         pending.add(fail);
         client[method](...args).then(settle(resolve), fail);
       });

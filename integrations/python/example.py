@@ -38,10 +38,10 @@ with RegistryClient(
         lease_seconds=3,
         on_event=lambda event: print("lease:", event),
     )
-    print(f"registered {lease.grant.instanceId}, a heartbeat every {lease.grant.heartbeatMillis} ms")
+    print(f"registered {lease.grant.instanceId}, heartbeat every {lease.grant.heartbeatMillis} ms")
 
     receipt = registry.put_ontology("http://example.org/obras", ONTOLOGY.encode(), "text/turtle")
-    print(f"ontology of {receipt.info.triples} triples")
+    print(f"loaded an ontology with {receipt.info.triples} triples")
 
     print("bookshop at", addresses(registry.discover("bookshop").peers))
     for tag, peers in registry.tag_discover([HORROR_BOOK]).peers.items():
@@ -53,7 +53,7 @@ with RegistryClient(
 
     def changed(answer):
         peers = answer.peers.get("bookshop", [])
-        print("watched:", len(peers), "instances")
+        print("watch update:", len(peers), "instances")
         if not peers:
             gone.set()
 
@@ -65,5 +65,5 @@ with RegistryClient(
     try:
         registry.discover("bookshop")
     except types.NoPeersAvailable:
-        print("deregistered: nobody offers it")
+        print("deregistered: no instances available")
     registry.remove_ontology("http://example.org/obras")

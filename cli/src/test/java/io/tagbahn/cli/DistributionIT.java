@@ -164,7 +164,7 @@ final class DistributionIT {
         try (TestingProcess first = TestingProcess.start(folder, link, Map.of(), "--version")) {
             assertThat(first.exitCode()).isZero();
             assertThat(first.out()).startsWith("tagbahn 0");
-            assertThat(first.err()).contains("preparing faster starts");
+            assertThat(first.err()).contains("creating a class archive");
         }
         try (Stream<Path> archives = Files.list(cache)) {
             assertThat(archives).hasSize(1).allMatch(path -> path.toString().endsWith(".jsa"));

@@ -113,7 +113,7 @@ class OtherLanguagesIT {
 
     /** At an open node; then at one that wants TLS and a token, which it believes by the right authority alone. */
     private void assertExample(Path client, String... command) throws IOException {
-        assertThat(run(client, command)).contains("watched: 0 instances", "deregistered");
+        assertThat(run(client, command)).contains("watch update: 0 instances", "deregistered");
 
         requireOrSkip(succeeds(client, "openssl", "version"), "OpenSSL");
         Path certificate = certificate(client, "node");
@@ -134,7 +134,7 @@ class OtherLanguagesIT {
                 certificate + ".key")));
         access.put("TAGBAHN_TOKEN", token.text().reveal());
         access.put("TAGBAHN_TLS_CA", certificate.toString());
-        assertThat(run(client, command)).contains("watched: 0 instances", "deregistered");
+        assertThat(run(client, command)).contains("watch update: 0 instances", "deregistered");
 
         access.put("TAGBAHN_TLS_CA", certificate(client, "another").toString());
         assertThat(succeeds(client, command))
