@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Measurements of Tagbahn: the floor that its transport sets, and what is built on it. */
+/** The benchmarks that {@code tagbahn bench} runs. */
 @NullMarked
 package io.tagbahn.bench;
 

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The client's choices: the node for a call, of five; the order of 20 hosts of a service by nearness. */
+/** Benchmarks the client's choice among five nodes, and its ordering of 20 hosts by locality. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -48,7 +48,7 @@ public class SelectionMicro {
                 RegistryNode.class.getClassLoader(),
                 new Class<?>[] {RegistryNode.class},
                 (proxy, method, arguments) -> {
-                    throw new IllegalStateException("nobody is called here");
+                    throw new IllegalStateException("this benchmark must not call a node");
                 });
     }
 

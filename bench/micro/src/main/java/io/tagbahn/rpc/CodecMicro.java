@@ -38,8 +38,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The codec, in the compact protocol: a registration with 100 triples of DBpedia, and an answer with an instance for each
- * of 100 tags; both between records and bytes.
+ * Benchmarks conversion between records and the compact protocol: a registration with 100 DBpedia triples, and a
+ * response with one instance for each of 100 tags.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -84,7 +84,7 @@ public class CodecMicro {
         return written(new Discovery.advertise_args(WireLease.toWire(request, CallContext.NONE)));
     }
 
-    /** With the reading of the tags, whose spelling becomes canonical. */
+    /** Includes parsing and canonicalizing the tags. */
     @Benchmark
     public RegisterRequest decodeRegistration() throws TException {
         Discovery.advertise_args arguments = new Discovery.advertise_args();

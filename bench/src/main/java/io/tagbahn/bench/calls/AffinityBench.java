@@ -18,13 +18,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A pipeline of five stages in two zones, whose requests come in the first one, on one route after another. */
+/** Compares routing policies on a five-stage pipeline in two zones. Requests enter in the first zone. */
 public final class AffinityBench {
 
     static final String FIRST_ZONE = "zone-a";
     private static final String SECOND_ZONE = "zone-b";
 
-    /** How much longer the small instance works on a request, and one at a time. */
+    /** Slowdown factor of the undersized instance, which also handles only one request at a time. */
     static final int SMALL_TIMES = 5;
 
     private static final int THREADS = 256;

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is to be measured of the pipeline.
+ * Parameters of the affinity benchmark.
  *
- * @param ratesPerSecond of requests, one after another
- * @param overloadPerSecond of requests in the case where near overloads one instance
- * @param duration of each load
- * @param work of each stage for a request
- * @param delay between the zones, one way
- * @param timeout of a request
+ * @param ratesPerSecond request rates, measured in turn
+ * @param overloadPerSecond request rate of the case in which one local instance is overloaded
+ * @param duration length of each measurement
+ * @param work service time of each stage
+ * @param delay one-way latency between the zones
+ * @param timeout request timeout
  */
 public record AffinityPlan(
         List<Double> ratesPerSecond,

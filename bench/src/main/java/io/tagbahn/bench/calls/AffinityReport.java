@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What was measured of the pipeline in two zones. */
+/** The report of the affinity benchmark. */
 public final class AffinityReport implements Report {
 
     private static final List<String> HEAD = List.of(
@@ -75,14 +75,12 @@ public final class AffinityReport implements Report {
     public String html(String machine) {
         Page page = new Page("A pipeline in two zones")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph(
-                        "Each request passes five stages, of which each zone has an instance; calls to the other zone are"
-                                + " held up on the way there and back by the transport of the calling stage. Requests come in the"
-                                + " first zone. (o): its instance of the third stage works on one request at a time and for longer,"
-                                + " and bears less than the load.")
-                .paragraph(
-                        "random: any instance. nearest: the one in the zone, whatever its state. near: the one in the"
-                                + " zone as long as it has room, what the library does by default.");
+                .paragraph("Each request passes through five stages, and each zone has one instance of every stage. "
+                        + "The caller adds a delay in both directions to cross-zone calls. Requests enter in the "
+                        + "first zone. (o) marks the overload case: the first zone's instance of stage 3 is slower, "
+                        + "handles one request at a time, and cannot keep up.")
+                .paragraph("random: any instance. nearest: always the instance in the same zone. near (the "
+                        + "library's default): the instance in the same zone while it has capacity.");
         plots().values().forEach(page::plot);
         return page.table(table()).end();
     }

@@ -2,9 +2,9 @@
 package io.tagbahn.bench.calls;
 
 /**
- * What requests on one route came to.
+ * The result for one routing policy.
  *
- * @param situation usual, or overload: one near instance bears less than half of the load
+ * @param situation {@code usual}, or {@code overload}: one local instance can handle less than half of the load
  */
 public record AffinityRow(Route route, String situation, double ratePerSecond, CallLoad.Outcome outcome) {
 

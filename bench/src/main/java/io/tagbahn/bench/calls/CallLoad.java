@@ -9,15 +9,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
-/** Calls at a rate, whatever becomes of them: how long each took until it had its answer or its failure. */
+/** Sends calls at a fixed rate and records the time until each succeeds or fails. */
 final class CallLoad {
 
     private CallLoad() {}
 
     /**
-     * What became of the calls.
+     * The result of a run.
      *
-     * @param latencyNanos of all, failures included: somebody has waited for these as well
+     * @param latencyNanos latencies of all calls, including failures, because callers wait for those too
      */
     record Outcome(long requests, long errors, Histogram latencyNanos) {
 

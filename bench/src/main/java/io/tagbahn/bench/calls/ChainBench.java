@@ -15,10 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** A chain of four processes of which the last becomes slow, with the contract between them and without. */
+/**
+ * Measures cascading failure in a chain of four processes when the last becomes slow, with and without the contract
+ * (deadlines, bulkhead, circuit breaker and retry budget).
+ */
 public final class ChainBench {
 
-    /** It blocks: the common pool may have but one thread, and the client of HTTP completes its answers there. */
+    /** The task blocks. The common pool may have only one thread, which the HTTP client needs to complete responses. */
     private static final Executor BESIDE = task -> new Thread(task, "alone").start();
 
     private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-Xmx96m", "-XX:TieredStopAtLevel=1");
@@ -83,7 +86,7 @@ public final class ChainBench {
         }
     }
 
-    /** Code is compiled, each process learns of the next one, and whatever failed meanwhile is forgotten. */
+    /** Runs load until no call fails: the JIT warms up, each process discovers the next, and early failures age out. */
     private void warmUp(HostPort front) throws InterruptedException {
         Patience.await(
                 "the chain", () -> offered(front, ChainStage.CHAIN, WARM_UP).errors() == 0);
@@ -97,7 +100,7 @@ public final class ChainBench {
     private void phase(
             HostPort front, boolean contract, String phase, Duration duration, Progress progress, double share)
             throws InterruptedException, ExecutionException {
-        progress.at(share, "last process " + (phase.equals("slow") ? "slow" : "well"));
+        progress.at(share, "last process " + (phase.equals("slow") ? "slow" : "healthy"));
         CompletableFuture<CallLoad.Outcome> alone =
                 CompletableFuture.supplyAsync(() -> offered(front, ChainStage.ALONE, duration), BESIDE);
         CallLoad.Outcome chain = offer(front, ChainStage.CHAIN, duration);

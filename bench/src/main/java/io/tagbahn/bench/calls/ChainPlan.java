@@ -4,14 +4,14 @@ package io.tagbahn.bench.calls;
 import java.time.Duration;
 
 /**
- * What is to be measured of the chain.
+ * Parameters of the chain benchmark.
  *
- * @param ratePerSecond of requests that the front answers alone, and as many again of those that go through the chain
- * @param before how long all is well
- * @param slow how long the last process is slow after that
- * @param after how long all is well again
- * @param slowness of the last process
- * @param timeout of a request
+ * @param ratePerSecond request rate of each kind: served by the front alone, and through the chain
+ * @param before length of the first healthy phase
+ * @param slow length of the phase in which the last process is slow
+ * @param after length of the recovery phase
+ * @param slowness delay added by the last process
+ * @param timeout request timeout
  */
 public record ChainPlan(
         double ratePerSecond, Duration before, Duration slow, Duration after, Duration slowness, Duration timeout) {}

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was measured of the chain with a slow end. */
+/** The report of the chain benchmark. */
 public final class ChainReport implements Report {
 
     private static final List<String> HEAD = List.of(
@@ -24,7 +24,7 @@ public final class ChainReport implements Report {
         this.rows = List.copyOf(rows);
     }
 
-    /** How the contract is written. */
+    /** The value of the {@code contract} column. */
     public static String contract(ChainRow row) {
         return row.contract() ? "on" : "off";
     }
@@ -58,7 +58,7 @@ public final class ChainReport implements Report {
                     kind,
                     new BarPlot(
                                     kind.equals("alone")
-                                            ? "Requests that the front answers alone: median, 95th percentile (line)"
+                                            ? "Requests served by the front alone: median, 95th percentile (line)"
                                             : "Requests through the chain: median, 95th percentile (line)",
                                     "ms",
                                     some.stream()
@@ -82,14 +82,13 @@ public final class ChainReport implements Report {
 
     @Override
     public String html(String machine) {
-        Page page = new Page("A chain of four processes with a slow end")
+        Page page = new Page("A chain of four processes whose last one is slow")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph(
-                        "Four processes with sixteen threads each, of which each calls the next. In the phase slow the"
-                                + " last one takes seconds for an answer. alone: requests that the front answers without the"
-                                + " others; chain: those that go through all. Without the contract, calls wait for thirty seconds"
-                                + " and as many as come; with it, they have the deadline of the request, a bulkhead, a breaker and"
-                                + " a budget for repetitions. Times are of all requests, those that failed included.");
+                .paragraph("Four processes with 16 threads each; each calls the next. In the slow phase, the last "
+                        + "takes seconds to respond. alone: requests that the front serves by itself. chain: "
+                        + "requests that pass through all four. Without the contract, calls have a 30 s timeout and "
+                        + "no concurrency limit. With it, they have the request's deadline, a bulkhead, a circuit "
+                        + "breaker and a retry budget. Latencies include failed requests.");
         plots().values().forEach(page::plot);
         return page.table(table()).end();
     }

@@ -2,11 +2,11 @@
 package io.tagbahn.bench.calls;
 
 /**
- * What requests of one kind came to in one phase.
+ * The result for one kind of request in one phase.
  *
- * @param contract whether the processes of the chain call each other with the contract
- * @param phase before, slow, after
- * @param kind alone: the front needs nobody for its answer; chain: it needs the last process
+ * @param contract whether the processes guard their calls
+ * @param phase {@code before}, {@code slow} or {@code after}
+ * @param kind {@code alone} (served by the front) or {@code chain} (needs the last process)
  */
 public record ChainRow(boolean contract, String phase, String kind, CallLoad.Outcome outcome) {
 

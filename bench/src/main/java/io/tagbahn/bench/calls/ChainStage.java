@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program of one process of a chain, with a thread for each request, and not many: it answers by itself what it can, and
- * for the rest calls the next one, with the contract or without. The last one can be made slow.
+ * Main class of one process in the chain: a thread-per-request server with a small pool. It serves {@code /alone}
+ * itself and forwards other requests to the next process. The last process can be slowed down.
  */
 final class ChainStage {
 
@@ -34,11 +34,11 @@ final class ChainStage {
     static final String CHAIN = "/chain";
 
     private static final int THREADS = 16;
-    /** Threads that may wait for the next one; the others go on answering. */
+    /** Bulkhead size: threads that may wait for the next process. The others keep serving. */
     private static final int NEXT_MAX = 8;
 
     private static final Duration WORK = Duration.ofMillis(2);
-    /** What a client waits for by default where nobody thinks of it. */
+    /** A typical HTTP client's default timeout. */
     private static final Duration NAIVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final @Nullable Caller next;
@@ -55,7 +55,7 @@ final class ChainStage {
         return "chain-" + stage;
     }
 
-    /** @param args registry, number, whether there is a contract */
+    /** @param args registry address, stage number, whether calls are guarded */
     public static void main(String[] args) throws IOException, InterruptedException {
         int number = Integer.parseInt(args[1]);
         boolean contract = Boolean.parseBoolean(args[2]);

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 
-/** Calls over HTTP/1.1, of which the failures are those that a caller understands. */
+/** An HTTP/1.1 client that maps status codes to failures that a {@code Caller} can classify. */
 final class HttpCalls {
 
-    /** The service works; what it needs for its answer doesn't. */
+    /** The service is healthy, but one of its dependencies failed. */
     static final int BEHIND_FAILED = 502;
 
-    /** It has done nothing for the request. */
+    /** The request was rejected without being executed. */
     static final int OVERLOADED = 503;
 
     private static final int THREADS = 2;
@@ -34,7 +34,7 @@ final class HttpCalls {
             }))
             .build();
 
-    /** The answer of a service that works, about one behind it that doesn't. */
+    /** A healthy service reported that a dependency failed. */
     static final class BehindFailed extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -43,12 +43,12 @@ final class HttpCalls {
         }
     }
 
-    /** What failures say: nobody is to be left alone for what another one behind it did. */
+    /** Classifies a failure. A dependency's failure must not count against the host that reported it. */
     static FailureKind kind(Throwable error) {
         return error instanceof BehindFailed ? FailureKind.ANSWERED : FailureKind.of(error);
     }
 
-    /** Without blocking; cancelling the answer gives the request up. */
+    /** Sends a request asynchronously. Cancelling the future aborts the request. */
     CompletableFuture<String> getAsync(HostPort address, String path, Duration remaining) {
         CompletableFuture<HttpResponse<String>> response =
                 client.sendAsync(request(address, path, remaining), HttpResponse.BodyHandlers.ofString());
@@ -74,7 +74,7 @@ final class HttpCalls {
         return answer;
     }
 
-    /** On this thread. */
+    /** Sends a request and blocks. */
     String get(HostPort address, String path, Duration remaining) throws IOException, InterruptedException {
         return text(client.send(request(address, path, remaining), HttpResponse.BodyHandlers.ofString()));
     }

@@ -15,35 +15,34 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A small service over HTTP with a thread for each request, as many as it has; others wait. */
+/** A small thread-per-request HTTP service. Requests queue when all threads are busy. */
 final class HttpService implements AutoCloseable {
 
-    /** How long the caller waits, in milliseconds. */
+    /** Header with the caller's remaining time, in milliseconds. */
     static final String DEADLINE = "X-Deadline-Millis";
 
     private static final int WAITING_MAX = 10_000;
 
     static {
-        // It writes head and body one after the other; with Nagle's algorithm the body of some answers waits 40 ms
-        // until the
-        // head is acknowledged.
+        // The JDK server writes headers and body separately. With Nagle's algorithm, the body can wait 40 ms for a
+        // delayed ACK.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
     private final HttpServer server;
     private final ExecutorService threads;
 
-    /** What it does. */
+    /** Handles requests. */
     interface Handler {
         /**
-         * Answers a request; blocks its thread.
+         * Handles a request; may block.
          *
-         * @param left how long the caller waits, where it said so
+         * @param left the caller's remaining time, if it sent a deadline
          */
         Answer on(String path, Optional<Duration> left) throws InterruptedException;
     }
 
-    /** What it says. */
+    /** An HTTP status and body. */
     record Answer(int status, String text) {
         static Answer of(String text) {
             return new Answer(200, text);
@@ -55,7 +54,7 @@ final class HttpService implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** @param port 0 for a free one */
+    /** @param port 0 to pick a free port */
     static HttpService start(int port, int threadCount, Handler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
         ThreadPoolExecutor threads = new ThreadPoolExecutor(

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The program of a backend that retains memory for each request, and works on two at a time: when its memory is full no request
- * is answered any more, until whoever looks after it ends it.
+ * Main class of a backend that leaks memory on every request and serves two requests at a time. Once its memory is
+ * full, it hangs until its supervisor kills it.
  */
 final class LeakingBackend {
 
@@ -36,7 +36,7 @@ final class LeakingBackend {
     private final long memoryBytes;
     private final int retainedBytes;
     private final AtomicLong used = new AtomicLong();
-    private final Queue<byte[]> retained = new ConcurrentLinkedQueue<>(); // bounded by the memory
+    private final Queue<byte[]> retained = new ConcurrentLinkedQueue<>(); // bounded by memoryBytes
     private final Semaphore workers = new Semaphore(WORKERS, true);
     private final CountDownLatch never = new CountDownLatch(1);
 
@@ -46,7 +46,10 @@ final class LeakingBackend {
         this.retainedBytes = retainedBytes;
     }
 
-    /** @param args registry, number, port, work in ms, memory in bytes, bytes for each request, share that is full at first */
+    /**
+     * @param args registry address, number, port, service time in ms, memory in bytes, bytes leaked per request,
+     *     fraction of memory used at the start
+     */
     public static void main(String[] args) throws IOException {
         int number = Integer.parseInt(args[1]);
         int port = Integer.parseInt(args[2]);
@@ -61,7 +64,7 @@ final class LeakingBackend {
             registry.keepRegistered(instance, List.of(), RegistrationListener.NONE);
             System.out.println("ready " + service.port());
             while (input.readLine() != null) {
-                // nothing is said but the end
+                // run until standard input closes
             }
         }
     }
@@ -79,7 +82,7 @@ final class LeakingBackend {
 
     private HttpService.Answer answer(String path) throws InterruptedException {
         if (used.get() >= memoryBytes) {
-            never.await(); // for memory that nobody frees
+            never.await(); // out of memory: hang forever
         }
         if (path.equals(HEALTH)) {
             return HttpService.Answer.of("well");

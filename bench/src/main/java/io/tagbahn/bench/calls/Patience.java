@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Waiting for what processes need a moment for. */
+/** Polls for a condition that depends on other processes. */
 final class Patience {
 
     private static final Duration LONGEST = Duration.ofMinutes(2);
 
     private Patience() {}
 
-    /** @throws IllegalStateException where it has not come about in a long while */
+    /** @throws IllegalStateException if the condition does not hold within two minutes */
     static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long endNanos = System.nanoTime() + LONGEST.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - endNanos > 0) {
-                throw new IllegalStateException("waited " + LONGEST.toSeconds() + " s for " + what);
+                throw new IllegalStateException("timed out after " + LONGEST.toSeconds() + " s waiting for " + what);
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }

@@ -28,13 +28,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program of one zone of a pipeline: an instance of each stage, of which each works on a request and then calls an instance
- * of the next one. What goes to another zone is held up on its way there and back, by the caller.
+ * Main class of one zone of the pipeline, with one instance of every stage. Each stage does its work and calls the
+ * next. The caller delays cross-zone calls in both directions.
  */
 final class PipelineZone implements AutoCloseable {
 
     static final int STAGES = 5;
-    /** The stage that has little room in the first zone, in the case of overload. */
+    /** The stage that is undersized in the first zone in the overload case. */
     static final int SMALL_STAGE = 3;
 
     static final String OVERLOAD = "overload";
@@ -49,7 +49,7 @@ final class PipelineZone implements AutoCloseable {
     private final RegistryClient registry;
     private final HttpCalls http = new HttpCalls();
     private final List<Semaphore> workers = new ArrayList<>();
-    /** Of the small stage in the case of overload. */
+    /** The undersized stage's only worker in the overload case. */
     private final Semaphore oneWorker = new Semaphore(1, true);
 
     private final Map<Route, List<Caller>> callers = new EnumMap<>(Route.class);
@@ -68,7 +68,7 @@ final class PipelineZone implements AutoCloseable {
         return "stage-" + stage;
     }
 
-    /** Follows the instances of some stages, for each route. */
+    /** Creates a caller for each route and each stage in the range. */
     void follow(Duration timeout, int firstStage, int lastStage) {
         for (Route route : Route.values()) {
             List<Caller> stages = new ArrayList<>();
@@ -84,7 +84,7 @@ final class PipelineZone implements AutoCloseable {
         }
     }
 
-    /** Whether the instances of both zones are known everywhere. */
+    /** Whether every caller has discovered one instance per zone. */
     boolean knowsAll(int zones) {
         return callers.values().stream()
                 .flatMap(List::stream)
@@ -95,7 +95,7 @@ final class PipelineZone implements AutoCloseable {
         return callers.getOrDefault(route, List.of()).get(place);
     }
 
-    /** Asks a host, by way of the delay where it is in another zone; blocks. */
+    /** Calls a host and blocks, adding the cross-zone delay if it is in another zone. */
     String ask(CalledHost host, String path) throws IOException, InterruptedException {
         boolean away = host.instance().locality().zone().filter(zone::equals).isEmpty();
         if (away) {
@@ -131,7 +131,7 @@ final class PipelineZone implements AutoCloseable {
             Patience.await("the other zone", () -> zone.knowsAll(2));
             System.out.println("ready " + service.port());
             while (input.readLine() != null) {
-                // nothing is said but the end
+                // run until standard input closes
             }
         }
     }
@@ -146,7 +146,7 @@ final class PipelineZone implements AutoCloseable {
         Semaphore room = small ? oneWorker : workers.get(stage - 1);
         Duration time = left.orElse(Duration.ofSeconds(1));
         if (!room.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {
-            return new HttpService.Answer(HttpCalls.OVERLOADED, "nobody waits for this any more");
+            return new HttpService.Answer(HttpCalls.OVERLOADED, "deadline exceeded while queued");
         }
         try {
             TimeUnit.NANOSECONDS.sleep(work.toNanos() * (small ? AffinityBench.SMALL_TIMES : 1));

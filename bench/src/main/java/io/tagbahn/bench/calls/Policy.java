@@ -9,20 +9,20 @@ import io.tagbahn.client.calls.SpreadConfig;
 import java.time.Duration;
 import java.util.Locale;
 
-/** What a caller does about backends that fail. */
+/** A caller's resilience policy. */
 public enum Policy {
     /** A random host, one attempt, a timeout. */
     NONE,
-    /** Two more attempts at other hosts, without a budget. */
+    /** Up to two retries on other hosts, without a retry budget. */
     RETRY,
     /** A circuit breaker for each host. */
     BREAKER,
     /** A bulkhead for each host. */
     BULKHEAD,
-    /** Everything that the library does by default, with these times and this bulkhead. */
+    /** The library's defaults, with the plan's timeouts and a per-host bulkhead. */
     ALL;
 
-    /** Calls under way at one host; usual is less than one. */
+    /** Concurrent calls per host. The normal average is below one. */
     private static final int PER_HOST_MAX = 8;
 
     CallerConfig config(ResiliencePlan plan) {
@@ -37,7 +37,7 @@ public enum Policy {
                         .withRetry(RetryConfig.defaults()
                                 .withBackoff(Duration.ofMillis(50), Duration.ofSeconds(1))
                                 .withBudget(1, 100_000));
-            // A breaker needs to learn in time that a host hangs.
+            // The breaker needs a short timeout to detect a hanging host.
             case BREAKER -> bare.withTimeout(plan.attemptTimeout()).withBreaker(breaker);
             case BULKHEAD -> bare.withBulkhead(BulkheadConfig.defaults().withPerHostMax(PER_HOST_MAX));
             case ALL ->
@@ -48,7 +48,7 @@ public enum Policy {
         };
     }
 
-    /** As it is written in reports and on the command line. */
+    /** The name used in reports and on the command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Backends that leak memory, are killed and started again, under callers with one policy after another. */
+/** Compares resilience policies against backends that leak memory and are killed and restarted. */
 public final class ResilienceBench {
 
     private static final Duration WARM_UP = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ public final class ResilienceBench {
         }
     }
 
-    /** Each policy has backends of its own, which begin alike. */
+    /** Starts fresh backends, so that every policy begins from the same state. */
     private ResilienceRow measure(HostPort registry, Policy policy) throws IOException, InterruptedException {
         List<SupervisedBackend> backends = new ArrayList<>();
         HttpCalls http = new HttpCalls();
@@ -79,7 +79,7 @@ public final class ResilienceBench {
         }
     }
 
-    /** The measuring process's own code should be compiled before the first policy is measured, not while it is. */
+    /** Warms up this process's JIT before the measurement. */
     private void warmUp(RegistryClient client, HttpCalls http) throws InterruptedException {
         try (Caller caller = Caller.of(client, CallTarget.named(LeakingBackend.SERVICE), Policy.ALL.config(plan))) {
             awaitAll(caller);
@@ -93,6 +93,6 @@ public final class ResilienceBench {
     }
 
     private void awaitAll(Caller caller) throws InterruptedException {
-        Patience.await("backends that are registered", () -> caller.hosts().size() == plan.backends());
+        Patience.await("the backends to register", () -> caller.hosts().size() == plan.backends());
     }
 }

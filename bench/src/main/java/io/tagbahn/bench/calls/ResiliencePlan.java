@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is to be measured of callers of backends that leak.
+ * Parameters of the resilience benchmark.
  *
- * @param policies of the callers, one after another
- * @param duration of the load of each
- * @param work of a backend for a request, two at a time
- * @param memoryBytes of a backend
- * @param retainedBytes by it for each request
- * @param healthInterval of the questions for its health, of which three without an answer end it
- * @param timeout of a call
- * @param attemptTimeout of one attempt, for callers that have a second one or a breaker
- * @param breakerOpenFor how long a breaker leaves a host alone
+ * @param policies measured in turn
+ * @param duration length of the load for each policy
+ * @param work a backend's service time; it serves two requests at a time
+ * @param memoryBytes memory of a backend
+ * @param retainedBytes bytes leaked per request
+ * @param healthInterval time between health checks; three consecutive failures restart a backend
+ * @param timeout call timeout
+ * @param attemptTimeout attempt timeout, for policies with retries or a breaker
+ * @param breakerOpenFor how long a breaker stays open
  */
 public record ResiliencePlan(
         List<Policy> policies,
@@ -33,11 +33,11 @@ public record ResiliencePlan(
     public ResiliencePlan {
         policies = List.copyOf(policies);
         if (backends < 1 || backends > 20) {
-            throw new IllegalArgumentException("backends " + backends + " is not within 1..20");
+            throw new IllegalArgumentException("backends must be between 1 and 20, got " + backends);
         }
     }
 
-    /** A while in which each backend is killed several times. */
+    /** The full run, sized so that each backend is killed several times. */
     public static ResiliencePlan full(List<Policy> policies, int backends, double ratePerSecond, Duration duration) {
         return new ResiliencePlan(
                 policies,
@@ -53,7 +53,7 @@ public record ResiliencePlan(
                 Duration.ofSeconds(2));
     }
 
-    /** The same faster: less memory, shorter times. */
+    /** A quick run with less memory and shorter timeouts. */
     public static ResiliencePlan quick(List<Policy> policies, int backends, double ratePerSecond, Duration duration) {
         return new ResiliencePlan(
                 policies,

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What was measured of callers of backends that leak. */
+/** The report of the resilience benchmark. */
 public final class ResilienceReport implements Report {
 
     private static final List<String> HEAD = List.of(
@@ -54,7 +54,7 @@ public final class ResilienceReport implements Report {
         return table;
     }
 
-    /** How the calls ended. */
+    /** Call counts by outcome. */
     @Override
     public Map<String, List<List<String>>> moreTables() {
         List<List<String>> table = new ArrayList<>();
@@ -97,16 +97,12 @@ public final class ResilienceReport implements Report {
         Map<String, String> plots = new LinkedHashMap<>();
         plots.put(
                 "latency",
-                new BarPlot(
-                                "How long requests took",
-                                "ms",
-                                groups,
-                                List.of(bars("median", 50), bars("95th percentile", 95)))
+                new BarPlot("Request latency", "ms", groups, List.of(bars("median", 50), bars("95th percentile", 95)))
                         .svg());
         plots.put(
                 "errors",
                 new BarPlot(
-                                "Requests that failed, of a hundred",
+                                "Failed requests",
                                 "%",
                                 groups,
                                 List.of(new Series(
@@ -134,12 +130,12 @@ public final class ResilienceReport implements Report {
     public String html(String machine) {
         Page page = new Page("Callers of backends that leak memory")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph("Backends retain memory for each request, answer nothing once it is"
-                        + " full, are killed when they have missed three questions for their health, and started again."
-                        + " Callers find them through the registry and make calls at a steady rate.")
-                .paragraph("none: a random host and one attempt. retry: two more at other hosts, without a budget."
-                        + " breaker, bulkhead: one for each host. all: what the library does by default. Times are of all"
-                        + " requests, those that failed included.");
+                .paragraph("Backends leak memory on every request and hang once it is full. They are killed "
+                        + "and restarted after three failed health checks. Callers discover them through the "
+                        + "registry and send requests at a constant rate.")
+                .paragraph("none: a random host and one attempt. retry: up to two retries on other "
+                        + "hosts, without a budget. breaker, bulkhead: one per host. all: the "
+                        + "library's defaults. Latencies include failed requests.");
         plots().values().forEach(page::plot);
         page.table(table());
         moreTables().values().forEach(page::table);

@@ -4,9 +4,9 @@ package io.tagbahn.bench.calls;
 import io.tagbahn.client.calls.CallCounters;
 
 /**
- * What calls with one policy came to.
+ * The result for one policy.
  *
- * @param restarts of backends meanwhile, all together
+ * @param restarts total backend restarts during the run
  */
 public record ResilienceRow(Policy policy, CallLoad.Outcome outcome, CallCounters counters, int restarts) {
 
@@ -18,7 +18,7 @@ public record ResilienceRow(Policy policy, CallLoad.Outcome outcome, CallCounter
         return outcome.errorShare();
     }
 
-    /** Of all requests, those that failed included; 100 for the longest. */
+    /** A latency percentile over all requests, including failures; 100 for the maximum. */
     public double millis(double percentile) {
         return outcome.millis(percentile);
     }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Which instance of the next stage a request of the pipeline goes to. */
+/** The policy that selects an instance of the pipeline's next stage. */
 public enum Route {
-    /** Any, by chance. */
+    /** A random instance. */
     RANDOM,
-    /** The nearest, whatever the state it is in: plain affinity. */
+    /** Always the nearest instance, regardless of its state. */
     NEAREST,
-    /** What the library does by default: the nearest that has room. */
+    /** The library's default: the nearest instance that has capacity. */
     NEAR;
 
     CallerConfig config(String zone, Duration timeout) {
@@ -32,12 +32,12 @@ public enum Route {
             case NEAR ->
                 CallerConfig.defaults()
                         .withTimeout(timeout)
-                        .withRetry(RetryConfig.none()) // of equal means: one attempt for each
+                        .withRetry(RetryConfig.none()) // one attempt, like the other routes
                         .near(here);
         };
     }
 
-    /** As it is written in reports. */
+    /** The name used in reports. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

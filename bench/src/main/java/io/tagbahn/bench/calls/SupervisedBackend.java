@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link LeakingBackend} and what looks after it: it is asked for its health, killed when it has not answered three times,
- * and started again at the same address. Its registration stays, as the lease is longer than that takes.
+ * A {@link LeakingBackend} with a supervisor that kills it after three failed health checks and restarts it on the same
+ * address. The registration survives, because the lease outlasts the restart.
  */
 final class SupervisedBackend implements AutoCloseable {
 
@@ -37,13 +37,13 @@ final class SupervisedBackend implements AutoCloseable {
         this.registry = registry;
         this.number = number;
         this.plan = plan;
-        // Not all become full at the same time.
+        // Stagger the initial memory use, so that the backends fail at different times.
         start((double) number / plan.backends());
         this.thread = new Thread(this::look, "supervisor-" + number);
         thread.setDaemon(true);
     }
 
-    /** Waits until it has started, and looks after it from then on. */
+    /** Waits for the backend to start, then starts the health checks. */
     void lookAfter() throws IOException {
         awaitReady();
         thread.start();
@@ -86,7 +86,7 @@ final class SupervisedBackend implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.warn("backend {} could not be started again", number, e);
+            log.warn("cannot restart backend {}", number, e);
         }
     }
 
@@ -95,7 +95,7 @@ final class SupervisedBackend implements AutoCloseable {
             http.get(HostPort.parse("127.0.0.1:" + port), LeakingBackend.HEALTH, plan.healthInterval());
             return true;
         } catch (IOException e) {
-            log.debug("backend {} is not well: {}", number, e.toString());
+            log.debug("health check of backend {} failed: {}", number, e.toString());
             return false;
         }
     }
@@ -110,7 +110,7 @@ final class SupervisedBackend implements AutoCloseable {
         awaitReady();
     }
 
-    /** Times that it was killed and started again. */
+    /** The number of restarts so far. */
     int restarts() {
         return restarts.get();
     }

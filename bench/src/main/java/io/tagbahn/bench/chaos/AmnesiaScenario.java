@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** All nodes are killed and started without their data, while services run that know nothing of it. */
+/** Kills all nodes and restarts them without their data. Running services must re-register by themselves. */
 final class AmnesiaScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -39,7 +39,7 @@ final class AmnesiaScenario implements Scenario {
         try (ProcessCluster cluster = run.cluster(name(), run.nodesOr(NODES), 3)) {
             RegistryClientConfig config = cluster.config();
             for (int i = 0; i < services; i++) {
-                // Each service is a program of its own, with a client of its own.
+                // One client per service, as if each were a separate process.
                 clients.add(RegistryClient.connect(
                         config.withLease(config.lease().withDuration(run.quick() ? QUICK_LEASE : LEASE))));
             }
@@ -49,7 +49,7 @@ final class AmnesiaScenario implements Scenario {
                     .grant()
                     .map(LeaseGrant::heartbeat)
                     .orElseThrow();
-            // So that heartbeats have spread.
+            // Let the heartbeats spread out over the interval.
             Waiting.pause(heartbeat);
             return List.of(measure(run, cluster, fleet, heartbeat));
         } finally {
@@ -65,7 +65,7 @@ final class AmnesiaScenario implements Scenario {
         cluster.nodes().forEach(ProcessNode::awaitReady);
         long readyNanos = System.nanoTime();
         Waiting.orFail(
-                "the registration of all services",
+                "all services to re-register",
                 () -> fleet.reregisteredNanos().size() >= fleet.registrations().size(),
                 HEALED_MAX);
         long healedNanos = fleet.reregisteredNanos().stream()
@@ -96,12 +96,13 @@ final class AmnesiaScenario implements Scenario {
                         .with("largestSecondPercent", Math.round(100 * share))
                         .with("tagsMissingAfterwards", missing)
                         .with("notRegistered", notRegistered),
-                "all registered again within a heartbeat interval + " + AIM_PAST.toMillis()
-                        + " ms of the nodes being ready" + (run.quick() ? "" : "; at most 30 % of it in one second"),
+                "all services re-register within one heartbeat interval + " + AIM_PAST.toMillis()
+                        + " ms of the nodes being ready"
+                        + (run.quick() ? "" : "; at most 30 % of them in any one second"),
                 healed && (share <= BUCKET_SHARE_MAX || run.quick()));
     }
 
-    /** The share of the fullest second, counted from the first one's time. */
+    /** The fraction of events in the busiest one-second bucket. Buckets start at the first event. */
     private static double largestShare(Collection<Long> nanos) {
         long first = nanos.stream().mapToLong(Long::longValue).min().orElse(0);
         Map<Long, Long> bySecond = nanos.stream()

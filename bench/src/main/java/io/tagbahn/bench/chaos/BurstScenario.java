@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Many nodes join at once through one, all in this process: how long until all see all. */
+/** Joins many in-process nodes through one seed at once and measures the time until membership converges. */
 final class BurstScenario implements Scenario {
 
     private static final int NODES = 50;
@@ -44,7 +44,7 @@ final class BurstScenario implements Scenario {
         int size = run.nodes().orElse(run.quick() ? QUICK_NODES : NODES);
         Path folder = run.freshFolder(name());
         if (!run.quick()) {
-            // One process stands for the machines of all, which don't wait for each other's compilers.
+            // Warm up the JIT first: on separate machines, nodes would not wait for each other's compilation.
             for (int i = 1; i <= REHEARSALS; i++) {
                 burst(folder.resolve("rehearsal-" + i), size);
             }
@@ -66,10 +66,10 @@ final class BurstScenario implements Scenario {
             long startedNanos = System.nanoTime();
             List<LocalNode> eyes = nodes.stream().map(LocalNode::new).toList();
             try (MemberViews views = new MemberViews(eyes)) {
-                Waiting.orFail("agreement of all", () -> views.agree(eyes, begunNanos), AGREEMENT_MAX);
+                Waiting.orFail("membership to converge", () -> views.agree(eyes, begunNanos), AGREEMENT_MAX);
                 long agreedNanos = views.lastChangeNanos() - startedNanos > 0 ? views.lastChangeNanos() : startedNanos;
                 Waiting.orFail(
-                        "readiness of all",
+                        "all nodes to become ready",
                         () -> nodes.stream().allMatch(node -> node.status().ready()),
                         AGREEMENT_MAX);
                 long readyNanos = System.nanoTime();
@@ -81,7 +81,7 @@ final class BurstScenario implements Scenario {
                                 .withMillis("allStartedMillis", startedNanos - begunNanos)
                                 .withMillis("allSeeAllMillis", agreedNanos - begunNanos)
                                 .withMillis("allReadyMillis", readyNanos - begunNanos),
-                        "all see all within " + AIM.toMillis() + " ms of the first one's start",
+                        "membership converges within " + AIM.toMillis() + " ms of starting the joining nodes",
                         agreedNanos - begunNanos <= AIM.toNanos());
             }
         } finally {

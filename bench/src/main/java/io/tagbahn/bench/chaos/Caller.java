@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Looks tags up all the time, and compares what comes with what is registered. Counters are read after its end. */
+/**
+ * Continuously looks up tags and checks the results against the registrations. Read the counters only after
+ * {@link #stop}.
+ */
 final class Caller {
 
     private static final Duration PERIOD = Duration.ofMillis(4);
@@ -22,7 +25,7 @@ final class Caller {
     private static final int BATCH_TAGS = 20;
 
     private final RegistryClient client;
-    /** The node that it asks; absent where it may ask any. */
+    /** The only node to query; empty if the client may use any node. */
     private final Optional<ProcessNode> only;
 
     private final Fleet fleet;
@@ -36,9 +39,9 @@ final class Caller {
     long wrong;
     long incomplete;
     long degraded;
-    /** Failures of calls whose node had nothing done to it while they were under way. */
+    /** Failed calls to a node that was up for the whole call. */
     long failed;
-    /** Failures of calls to a node that was killed, stopped or not ready yet. */
+    /** Failed calls to a node that was killed, stopped or not yet ready. */
     long failedAtDowned;
 
     long gapMaxNanos;
@@ -113,7 +116,7 @@ final class Caller {
             }
         }
         if (!up || !isUp()) {
-            rightNanos = System.nanoTime(); // a gap at a node that is down is none of the registry's
+            rightNanos = System.nanoTime(); // a node's downtime does not count as a gap
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
-/** Callers of each node, and of any node, at the same time. */
+/** Runs one {@link Caller} per node, and two that may use any node. */
 final class Callers implements AutoCloseable {
 
     private final List<Caller> all = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Callers implements AutoCloseable {
         }
     }
 
-    /** What they have found, once stopped. */
+    /** Adds the callers' statistics. Call after {@link #stop}. */
     Figures figures(Figures figures) {
         return figures.with("lookups", sum(caller -> caller.calls))
                 .with("empty", sum(caller -> caller.empty))
@@ -57,7 +57,7 @@ final class Callers implements AutoCloseable {
         return sum(caller -> caller.isRoaming() ? caller.failed : 0);
     }
 
-    /** What was found that should not be, for people. */
+    /** Human-readable descriptions of the failures. */
     List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         all.forEach(caller -> caller.reasons.forEach((reason, count) -> reasons.add(count + " times at " + reason)));

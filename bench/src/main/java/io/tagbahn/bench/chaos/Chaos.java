@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The scenarios, and a run of them one after the other. */
+/** Lists and runs the chaos scenarios. */
 public final class Chaos {
 
     private static final List<Scenario> ALL = List.of(
@@ -29,21 +29,21 @@ public final class Chaos {
             new EverywhereScenario(),
             new UpgradeScenario());
 
-    /** A quick run is no measurement of times: what waits for other processes can do so together. */
+    /** A quick run does not measure timing, so its scenarios can run concurrently. */
     private static final int QUICK_AT_ONCE = 3;
 
     private Chaos() {}
 
     /**
-     * What to run.
+     * Parameters of a chaos run.
      *
-     * @param scenarios by name; all where empty
-     * @param nodes of each cluster, instead of the scenario's own number
-     * @param trials of each scenario, instead of its own number
-     * @param quick few trials of few nodes, several scenarios at a time, and those that take long only where they are named
-     * @param folder for what nodes leave behind
-     * @param seed of what is left to chance
-     * @param outageSeconds how long the registry is gone, where that is the scenario
+     * @param scenarios names of the scenarios; empty for all
+     * @param nodes overrides each scenario's cluster size
+     * @param trials overrides each scenario's number of trials
+     * @param quick uses few trials and nodes, runs scenarios concurrently, and skips long ones unless they are named
+     * @param folder holds the nodes' data and logs
+     * @param seed the random seed
+     * @param outageSeconds length of the outage in the {@code outage} scenario
      */
     public record Plan(
             List<String> scenarios,
@@ -59,18 +59,18 @@ public final class Chaos {
         }
     }
 
-    /** All that there are, in the order in which they run. */
+    /** The names of all scenarios, in run order. */
     public static List<String> names() {
         return ALL.stream().map(Scenario::name).toList();
     }
 
     /**
-     * Runs scenarios; a thread that is interrupted meanwhile ends them, and what they have started.
+     * Runs scenarios. Interrupting the thread stops them and their processes.
      *
-     * @param starter what starts nodes
-     * @param earlier what starts nodes of an earlier build, where there is one
-     * @param progress is told what goes on
-     * @param findings is told each finding as it comes
+     * @param starter starts nodes of this build
+     * @param earlier starts nodes of an earlier build, if one is available
+     * @param progress receives progress messages
+     * @param findings receives each finding as soon as its scenario ends
      */
     public static List<Finding> run(
             Plan plan,
@@ -98,7 +98,7 @@ public final class Chaos {
         try (Lanes lanes = new Lanes("chaos-scenario", plan.quick() ? QUICK_AT_ONCE : 1)) {
             for (Scenario scenario : wanted) {
                 lanes.begin(() -> {
-                    progress.accept(scenario.name() + " begins");
+                    progress.accept("starting " + scenario.name());
                     List<Finding> found = run(scenario, run);
                     synchronized (all) {
                         found.forEach(findings);
@@ -115,10 +115,10 @@ public final class Chaos {
         try {
             return scenario.run(run);
         } catch (RuntimeException e) {
-            // What the others have found, or will find, is worth having all the same.
+            // Report the failure as a finding, so that the other scenarios' results are kept.
             String what = e instanceof ScenarioFailure ? String.valueOf(e.getMessage()) : e.toString();
-            return List.of(
-                    Finding.of(scenario.name(), new Figures().with("broken", what), "an end of the scenario", false));
+            return List.of(Finding.of(
+                    scenario.name(), new Figures().with("broken", what), "the scenario runs to completion", false));
         }
     }
 }

@@ -11,16 +11,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * What the scenarios of one run have in common.
+ * The context shared by the scenarios of one run.
  *
- * @param starter of nodes of this build
- * @param earlier of nodes of another one, where there is one
- * @param folder where nodes keep their data and logs
- * @param nodes of each cluster, where asked for
- * @param trials of each scenario, where asked for
- * @param quick whether a minute has to do
- * @param outageSeconds how long all nodes are gone, where asked for
- * @param progress told to people
+ * @param starter starts nodes of this build
+ * @param earlier starts nodes of an earlier build, if one is available
+ * @param folder holds the nodes' data and logs
+ * @param nodes the cluster size, if overridden
+ * @param trials the number of trials, if overridden
+ * @param quick whether the run should take about a minute
+ * @param outageSeconds the length of an outage, if overridden
+ * @param progress receives progress messages
  */
 record ChaosRun(
         NodeStarter starter,
@@ -62,7 +62,7 @@ record ChaosRun(
         return cluster(starter, name, size, replicas, options);
     }
 
-    /** The same of nodes of a certain build. */
+    /** Starts a cluster of the given build and waits until it is ready. */
     ProcessCluster cluster(NodeStarter build, String name, int size, int replicas, String... options) {
         List<String> all = new ArrayList<>(List.of("--replicas", Integer.toString(replicas)));
         all.addAll(List.of(options));

@@ -16,7 +16,10 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 
-/** Instances that the registry checks, all behind one port: once it is closed, those still handed out have lost their check. */
+/**
+ * Health-checked instances that share one port. An instance still returned after the port closes has lost its health
+ * check.
+ */
 final class CheckedService implements AutoCloseable {
 
     private static final int INSTANCES = 20;
@@ -74,7 +77,7 @@ final class CheckedService implements AutoCloseable {
         }
     }
 
-    /** Ends the service. */
+    /** Stops the service and reports whether the registry stops returning its instances. */
     Finding finding(String scenario) {
         int before = accepting ? handedOut() : 0;
         close();
@@ -89,7 +92,7 @@ final class CheckedService implements AutoCloseable {
                         .with("handedOut", before)
                         .withMillis("outMillis", System.nanoTime() - closedNanos)
                         .with("checksLost", left),
-                "all handed out while they work; no check lost",
+                "all instances are returned while healthy; no health check is lost",
                 before == INSTANCES && left == 0);
     }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Nodes come for a moment and are killed, dozens of times, while one that stays sleeps half of the time. */
+/** Dozens of short-lived nodes join and are killed, while one permanent node is frozen half of the time. */
 final class ChurnScenario implements Scenario {
 
     private static final int NODES = 3;
@@ -50,17 +50,18 @@ final class ChurnScenario implements Scenario {
             sleeper.thaw();
             long endedNanos = System.nanoTime();
             List<ProcessNode> nodes = cluster.nodes();
-            Waiting.orFail("agreement afterwards", () -> views.agree(nodes, endedNanos), NOTICE_MAX);
+            Waiting.orFail("membership to converge after the churn", () -> views.agree(nodes, endedNanos), NOTICE_MAX);
             long agreedNanos = System.nanoTime();
             boolean forgotten = Waiting.until(
                     () -> nodes.stream().allMatch(node -> views.listed(node) == nodes.size()), forget.plus(NOTICE_MAX));
             long forgottenNanos = System.nanoTime();
-            // An old list that comes late must bring nobody back.
+            // A stale member list from a woken node must not resurrect forgotten members.
             sleeper.freeze();
             Waiting.pause(forget.dividedBy(2));
             long wokenNanos = System.nanoTime();
             sleeper.thaw();
-            Waiting.orFail("agreement in the end", () -> views.agree(nodes, wokenNanos), NOTICE_MAX);
+            Waiting.orFail(
+                    "membership to converge after the last pause", () -> views.agree(nodes, wokenNanos), NOTICE_MAX);
             Waiting.pause(Duration.ofSeconds(2));
             int listed = nodes.stream().mapToInt(views::listed).max().orElse(0);
             return List.of(Finding.of(
@@ -79,7 +80,7 @@ final class ChurnScenario implements Scenario {
                                             nodes.subList(0, nodes.size() - 1),
                                             views.changesSince(begunNanos),
                                             nodes.subList(0, nodes.size() - 1))),
-                    "lists have live nodes only once the time of forgetting is over, and stay so",
+                    "after cluster.forget has elapsed, member lists contain only live nodes and stay that way",
                     forgotten && listed == nodes.size()));
         }
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Whether a node finds all that is registered. */
+/** Checks that a node finds every registered tag. */
 final class Completeness {
 
     private static final int TRIES = 20;
@@ -18,12 +18,12 @@ final class Completeness {
 
     private Completeness() {}
 
-    /** Tags that the node doesn't find, or not as they are registered. A call that fails is made again. */
+    /** Counts the tags for which the node returns no instance or the wrong one. Retries failed calls. */
     static int missing(ProcessNode node, Fleet fleet, Consumer<String> progress) {
         return missing(node, fleet.instanceByTag(), progress);
     }
 
-    /** The same of tags that each lead to the instance of an id. */
+    /** Counts the tags for which the node does not return exactly the expected instance id. */
     static int missing(ProcessNode node, Map<String, String> instanceByTag, Consumer<String> progress) {
         List<String> tags = List.copyOf(instanceByTag.keySet());
         try (RegistryClient client = node.client()) {
@@ -31,7 +31,7 @@ final class Completeness {
                 try {
                     return count(client.tagDiscover(tags), instanceByTag);
                 } catch (RegistryException e) {
-                    progress.accept(node.id() + ", asked for all tags: " + e);
+                    progress.accept("lookup of all tags on " + node.id() + " failed: " + e);
                     Waiting.pause(PAUSE);
                 }
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.HdrHistogram.Histogram;
 
-/** All nodes are asked for an instance at the moment at which its registration has been answered. */
+/** Checks read-after-write: queries every node for an instance as soon as its registration is acknowledged. */
 final class EverywhereScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -55,7 +55,7 @@ final class EverywhereScenario implements Scenario {
                 }
                 register(services, cluster, crash, "crash", i);
             }
-            Waiting.orFail("the return of " + victim.id(), victim::isReady, BACK_MAX);
+            Waiting.orFail(victim.id() + " to become ready", victim::isReady, BACK_MAX);
             crash.close();
             quiet.tell(run);
             crash.tell(run);
@@ -65,7 +65,7 @@ final class EverywhereScenario implements Scenario {
         }
     }
 
-    /** What came of asking. */
+    /** Counts the results of one phase. */
     private static final class Count implements AutoCloseable {
         private final Histogram registered = new Histogram(3);
         private final Map<ProcessNode, RegistryClient> clients = new LinkedHashMap<>();
@@ -97,7 +97,8 @@ final class EverywhereScenario implements Scenario {
                             .with("emptyOrWrong", wrong)
                             .with("failed", failed)
                             .with("registrationsFailed", registrationsFailed),
-                    "right through any node as soon as register has answered; no failed registration",
+                    "every node returns the instance as soon as its registration "
+                            + "is acknowledged; no registration fails",
                     wrong == 0 && failed == 0 && registrationsFailed == 0);
         }
 

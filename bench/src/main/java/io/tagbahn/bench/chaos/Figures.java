@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Figures that come together, in the order in which they are told. */
+/** Collects named values in report order. */
 final class Figures {
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -27,7 +27,7 @@ final class Figures {
         return with(name, Math.round(nanos / NANOS_PER_MILLI));
     }
 
-    /** Median, 99th percentile and maximum of times in nanoseconds, in milliseconds: nothing where there are none. */
+    /** Adds the median, p99 and maximum in milliseconds, unless the histogram is empty. */
     Figures withTimes(String name, Histogram nanos) {
         if (nanos.getTotalCount() > 0) {
             withMillis(name + "P50Millis", nanos.getValueAtPercentile(50));
@@ -37,7 +37,7 @@ final class Figures {
         return this;
     }
 
-    /** Median and 99th percentile of times in nanoseconds, in microseconds: nothing where there are none. */
+    /** Adds the median and p99 in microseconds, unless the histogram is empty. */
     Figures withShortTimes(String name, Histogram nanos) {
         if (nanos.getTotalCount() > 0) {
             with(name + "P50Micros", nanos.getValueAtPercentile(50) / NANOS_PER_MICRO);

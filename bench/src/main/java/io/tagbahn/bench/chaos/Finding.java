@@ -6,18 +6,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a scenario has shown.
+ * A result of a scenario.
  *
- * @param figures by name, which ends in the unit; numbers and texts
- * @param aim what was hoped for, in words
+ * @param figures numbers and strings by name; a name ends in its unit. The values of {@code what} and {@code which}
+ *     identify the row, so they must stay the same between releases
+ * @param aim the target, in words
  */
 public record Finding(String scenario, Map<String, Object> figures, String aim, Outcome outcome) {
 
-    /** Whether it was as hoped for. */
+    /** Whether the target was met. */
     public enum Outcome {
         PASSED,
         FAILED,
-        /** The machine lacks what the scenario needs. */
+        /** The scenario's prerequisites are missing. */
         SKIPPED
     }
 

@@ -18,16 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Instances that are kept registered, each under tags that no other has. */
+/** Instances that are kept registered, each with unique tags. */
 final class Fleet {
 
-    /** Which instance each tag leads to. */
+    /** The expected instance id for each tag. */
     private final Map<String, String> instanceByTag = new LinkedHashMap<>();
 
     private final List<Registration> registrations = new ArrayList<>();
     private final Watcher watcher = new Watcher();
 
-    /** What became of the registrations. */
+    /** Counts registration events. */
     private static final class Watcher implements RegistrationListener {
         private final AtomicInteger lost = new AtomicInteger();
         private final AtomicInteger ended = new AtomicInteger();
@@ -54,7 +54,7 @@ final class Fleet {
         }
     }
 
-    /** Registers instances, shared out among the clients. */
+    /** Registers instances, distributing them across the clients. */
     static Fleet register(List<RegistryClient> clients, int instances, int tagsEach) {
         Fleet fleet = new Fleet();
         List<CompletableFuture<LeaseGrant>> grants = new ArrayList<>();
@@ -94,12 +94,12 @@ final class Fleet {
         return registrations;
     }
 
-    /** How often the registry has not known a registration any more. */
+    /** The number of times a registration was lost, superseded or rejected. */
     int lost() {
         return watcher.lost.get() + watcher.ended.get();
     }
 
-    /** When lost registrations were made again. */
+    /** The times at which lost registrations were restored. */
     List<Long> reregisteredNanos() {
         return watcher.reregisteredNanos;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Who owns some keys, asked of several nodes all the time; counts keys that an owner lost that nothing happened to. */
+/** Polls several nodes for the owners of some keys, and counts responses in which a healthy owner has lost a key. */
 final class KeyOwners implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(5);
@@ -24,7 +24,7 @@ final class KeyOwners implements AutoCloseable {
     private final AtomicLong asked = new AtomicLong();
     private final AtomicLong moved = new AtomicLong();
 
-    /** @param suspect the node that may lose keys and get them back */
+    /** @param suspect the only node that is allowed to lose keys */
     KeyOwners(List<ProcessNode> nodes, String suspect, int keys) {
         nodes.forEach(node -> clients.add(node.client()));
         this.suspect = suspect;
@@ -32,7 +32,7 @@ final class KeyOwners implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Takes the owners as they are now for those that should be, and watches from now on. */
+    /** Records the current owners as the baseline and starts polling. */
     void begin() {
         for (int key = 0; key < keys; key++) {
             first.put(key(key), clients.get(0).owners(key(key)));
@@ -56,7 +56,7 @@ final class KeyOwners implements AutoCloseable {
                         moved.incrementAndGet();
                     }
                 } catch (RegistryException e) {
-                    // Not an answer; the next question follows.
+                    // Ignore the failure and keep polling.
                 }
             }
             Waiting.pause(PAUSE);

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.HdrHistogram.Histogram;
 
-/** A node is killed: how long until no other node holds it to be a member. */
+/** Kills a node and measures the time until every other node has removed it. */
 final class KillScenario implements Scenario {
 
     private static final List<Integer> SIZES = List.of(5, 20);
     private static final int TRIALS = 30;
     private static final int QUICK_TRIALS = 2;
     private static final Duration AIM = Duration.ofSeconds(3);
-    /** Twenty processes that have just started keep two processors busy for a while. */
+    /** Twenty freshly started JVMs keep two cores busy for a while. */
     private static final Duration CALM = Duration.ofSeconds(10);
 
     private static final Duration QUICK_CALM = Duration.ofSeconds(1);
@@ -47,7 +47,7 @@ final class KillScenario implements Scenario {
             views.awaitAgreement(BACK_MAX);
             Waiting.pause(run.quick() ? QUICK_CALM : CALM);
             for (int trial = 0; trial < trials; trial++) {
-                // So that the death falls anywhere between two probes.
+                // Kill at a random point of the probe interval.
                 Waiting.pause(Duration.ofMillis(200 + random.nextInt(800)));
                 ProcessNode victim = cluster.node(trial % size);
                 List<ProcessNode> others =
@@ -55,7 +55,7 @@ final class KillScenario implements Scenario {
                 long killedNanos = System.nanoTime();
                 victim.kill();
                 Waiting.orFail(
-                        "the death of " + victim.id() + " in all eyes",
+                        "all nodes to remove " + victim.id(),
                         () -> others.stream().noneMatch(other -> views.isMember(other, victim.id())),
                         NOTICE_MAX);
                 noticed.recordValue(System.nanoTime() - killedNanos);
@@ -78,7 +78,7 @@ final class KillScenario implements Scenario {
                         .withTimes("seenByAll", noticed)
                         .withTimes("seenByOne", each)
                         .with("healthyRemoved", wrong),
-                "seen by all: p99 ≤ " + AIM.toMillis() + " ms; no healthy node removed",
+                "detected by all nodes: p99 ≤ " + AIM.toMillis() + " ms; no healthy node removed",
                 noticed.getValueAtPercentile(99) <= AIM.toNanos() && wrong == 0);
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that do things at the same time, and clean up when they are told to end. */
+/** Runs tasks in parallel. Closing interrupts them and waits for their cleanup. */
 final class Lanes implements AutoCloseable {
 
     private static final long END_SECONDS_MAX = 30;
@@ -21,12 +21,12 @@ final class Lanes implements AutoCloseable {
         executor = Executors.newFixedThreadPool(count, task -> new Thread(task, name));
     }
 
-    /** Begins with this as soon as a lane is free. */
+    /** Runs a task as soon as a thread is free. */
     void begin(Runnable task) {
         ends.add(CompletableFuture.runAsync(task, executor));
     }
 
-    /** Waits for the end of all, and throws what one of them has thrown. */
+    /** Waits for all tasks and rethrows a failure, if any. */
     void await() {
         try {
             CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).get();
@@ -42,7 +42,7 @@ final class Lanes implements AutoCloseable {
         executor.shutdownNow();
         try {
             if (!executor.awaitTermination(END_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new ScenarioFailure("something has not ended within " + END_SECONDS_MAX + " s");
+                throw new ScenarioFailure("a task did not stop within " + END_SECONDS_MAX + " s");
             }
         } catch (InterruptedException e) {
             throw Waiting.interrupted();

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.HdrHistogram.Histogram;
 
-/** Instances that die without a word, and instances that deregister: when they are gone from every node. */
+/** Measures when crashed and deregistered instances disappear from every node. */
 final class LeaseScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -47,7 +47,7 @@ final class LeaseScenario implements Scenario {
         }
     }
 
-    /** The nodes, each asked by itself. */
+    /** One client per node. */
     private static final class Asked implements AutoCloseable {
         private final List<RegistryClient> clients = new ArrayList<>();
 
@@ -55,7 +55,7 @@ final class LeaseScenario implements Scenario {
             nodes.forEach(node -> clients.add(node.client()));
         }
 
-        /** How many of the nodes find something under the tag. */
+        /** The number of nodes that return an instance for the tag. */
         long finding(String tag) {
             return clients.stream().filter(client -> finds(client, tag)).count();
         }
@@ -86,7 +86,7 @@ final class LeaseScenario implements Scenario {
                 OptionalLong.of(generation));
     }
 
-    /** Heartbeats are sent, and then no more, which is how the death of a process looks to the registry. */
+    /** Sends a few heartbeats and then stops, which is how a crash looks to the registry. */
     private Finding lapse(RegistryClient services, Asked asked, int trials, Duration lease) {
         Histogram past = new Histogram(3);
         long early = 0;
@@ -105,7 +105,7 @@ final class LeaseScenario implements Scenario {
                 early += asked.finding(tag) < asked.clients.size() && System.nanoTime() - dueNanos < 0 ? 1 : 0;
                 Waiting.pause(Duration.ofMillis(50));
             }
-            Waiting.orFail("the end of " + tag, () -> asked.finding(tag) == 0, GONE_MAX);
+            Waiting.orFail(tag + " to expire", () -> asked.finding(tag) == 0, GONE_MAX);
             past.recordValue(Math.max(0, System.nanoTime() - dueNanos));
         }
         return Finding.of(
@@ -117,7 +117,8 @@ final class LeaseScenario implements Scenario {
                         .withMillis("leaseMillis", lease.toNanos())
                         .withTimes("goneFromAllPastLease", past)
                         .with("goneEarly", early),
-                "gone from every node within its lease + " + AIM_PAST.toMillis() + " ms, and not before its end",
+                "removed from every node within its lease + " + AIM_PAST.toMillis()
+                        + " ms, and never before the lease expires",
                 past.getMaxValue() <= AIM_PAST.toNanos() && early == 0);
     }
 
@@ -165,7 +166,7 @@ final class LeaseScenario implements Scenario {
                         .with("lateRefused", refused)
                         .with("lateAccepted", accepted)
                         .with("back", back),
-                "gone from every node when deregister has answered; never back",
+                "removed from every node when deregister returns; never reappears",
                 found == 0 && accepted == 0 && back == 0);
     }
 

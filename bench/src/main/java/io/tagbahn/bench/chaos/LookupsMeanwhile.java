@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.util.function.ToIntFunction;
 
 /**
- * Lookups of all that is registered, through each node and through any, while something is done to the cluster.
+ * Runs lookups through every node while a fault is injected.
  *
- * @param scenario that it is a part of
- * @param around how long lookups go on before and afterwards
+ * @param scenario the scenario's name
+ * @param around how long lookups run before and after the fault
  */
 record LookupsMeanwhile(String scenario, ChaosRun run, ProcessCluster cluster, Duration around) {
 
-    /** What is done to a cluster meanwhile; says how often. */
+    /** Injects a fault and returns how many times it did so. */
     interface Disturbance {
         int on(ProcessCluster cluster, MemberViews views);
     }
 
-    /** Does it, and tells what came of the lookups and of the registrations. */
+    /** Injects the fault and reports failed lookups and lost registrations. */
     Finding measure(Fleet fleet, int replicas, String what, Disturbance disturbance) {
         int lostBefore = fleet.lost();
         try (MemberViews views = cluster.watch();
@@ -48,7 +48,8 @@ record LookupsMeanwhile(String scenario, ChaosRun run, ProcessCluster cluster, D
             return Finding.of(
                     scenario,
                     figures,
-                    "nothing lost, empty or wrong; no failed call for who may ask any node",
+                    "no lost registration, no empty or wrong result; no failed "
+                            + "call for clients that may use any node",
                     lost == 0 && absent == 0 && callers.emptyOrWrong() == 0 && callers.failedRoaming() == 0);
         }
     }

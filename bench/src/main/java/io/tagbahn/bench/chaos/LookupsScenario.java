@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lookups go on through every node while nodes are killed, restarted, join and leave. */
+/** Runs lookups through every node while nodes are killed, restart, join and leave. */
 final class LookupsScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -15,7 +15,7 @@ final class LookupsScenario implements Scenario {
     private static final int KILLS = 5;
     private static final int QUICK_KILLS = 1;
 
-    /** How long lookups go on after a change. */
+    /** How long lookups continue after a change. */
     private static final Duration AFTER = Duration.ofSeconds(5);
 
     private static final Duration AFTER_LEAVING = Duration.ofSeconds(2);
@@ -99,10 +99,10 @@ final class LookupsScenario implements Scenario {
         List<ProcessNode> others =
                 cluster.nodes().stream().filter(node -> !victims.contains(node)).toList();
         Waiting.orFail(
-                "the death of " + count + " nodes",
+                "the survivors to remove " + count + " nodes",
                 () -> others.stream().allMatch(other -> views.agrees(other, others)),
                 MemberViews.AGREEMENT_MAX);
-        Waiting.pause(after); // copies are made anew
+        Waiting.pause(after); // let the survivors re-replicate
         victims.forEach(ProcessNode::start);
         victims.forEach(ProcessNode::awaitReady);
         views.awaitAgreement(MemberViews.AGREEMENT_MAX);

@@ -17,21 +17,21 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Who is a member in the eyes of each node, asked every few milliseconds. */
+/** Polls every node's member list every few milliseconds and records the changes. */
 final class MemberViews implements AutoCloseable {
 
-    /** Questions a second to all nodes together. */
+    /** Limit on the total polling rate across all nodes. */
     private static final int QUESTIONS_PER_SECOND_MAX = 400;
 
     private static final long POLL_MILLIS_MIN = 20;
 
-    /** How long nodes may take to agree, on a machine that is busy. */
+    /** Time allowed for membership to converge on a busy machine. */
     static final Duration AGREEMENT_MAX = Duration.ofMinutes(3);
 
-    /** What one node said of another. */
+    /** One node's view of a member. */
     record Seen(MemberState state, long incarnation, long sinceNanos) {}
 
-    /** A change of it; {@code to} is absent where it is no longer listed. */
+    /** A change of a member's state in one node's view; {@code to} is empty if the member is no longer listed. */
     record Change(String observer, String subject, Optional<MemberState> to, long nanos) {}
 
     private final List<? extends Watchable> nodes;
@@ -55,7 +55,7 @@ final class MemberViews implements AutoCloseable {
         }
     }
 
-    /** One node's eyes. */
+    /** One node's view of the membership. */
     private final class Watched {
         private final Watchable node;
         private final RegistryClient client;
@@ -103,12 +103,12 @@ final class MemberViews implements AutoCloseable {
         }
     }
 
-    /** What one node sees of another; absent where it doesn't list it. */
+    /** The observer's view of a member; empty if it is not listed. */
     Optional<Seen> seen(Watchable observer, String subject) {
         return Optional.ofNullable(eyes(observer).view.get(subject));
     }
 
-    /** Whether a node holds another to be a member: alive, joining or under suspicion. */
+    /** Whether the observer lists the subject as alive, joining or suspect. */
     boolean isMember(Watchable observer, String subject) {
         return seen(observer, subject)
                 .filter(seen -> seen.state() != MemberState.DEAD && seen.state() != MemberState.LEFT)
@@ -121,7 +121,7 @@ final class MemberViews implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Whether a node holds exactly these to be members, and alive. */
+    /** Whether the observer's members are exactly these nodes, all alive. */
     boolean agrees(Watchable observer, List<? extends Watchable> members) {
         long counted = eyes(observer).view.keySet().stream()
                 .filter(subject -> isMember(observer, subject))
@@ -129,7 +129,7 @@ final class MemberViews implements AutoCloseable {
         return counted == members.size() && members.stream().allMatch(member -> isAlive(observer, member.id()));
     }
 
-    /** Whether all of these hold each other, and nobody else, to be members, in answers of after that time. */
+    /** Whether each of these nodes lists exactly these members, in a response received after the given time. */
     boolean agree(List<? extends Watchable> members, long afterNanos) {
         return members.stream()
                 .allMatch(member -> eyes(member).answeredNanos - afterNanos > 0 && agrees(member, members));
@@ -141,22 +141,23 @@ final class MemberViews implements AutoCloseable {
 
     void awaitAgreement(List<? extends Watchable> members, Duration longest) {
         long begunNanos = System.nanoTime();
-        Waiting.orFail("agreement of " + members.size() + " nodes", () -> agree(members, begunNanos), longest);
+        Waiting.orFail(
+                "membership to converge on " + members.size() + " nodes", () -> agree(members, begunNanos), longest);
     }
 
-    /** What has changed since that time. */
+    /** The changes after the given time. */
     List<Change> changesSince(long nanos) {
         return changes.stream().filter(change -> change.nanos() - nanos > 0).toList();
     }
 
-    /** When what anybody sees has changed for the last time; now where it never has. */
+    /** The time of the last change in any view; the current time if there was none. */
     long lastChangeNanos() {
         return changes.isEmpty()
                 ? System.nanoTime()
                 : changes.get(changes.size() - 1).nanos();
     }
 
-    /** How many nodes one lists, live or not. */
+    /** The number of nodes the observer lists, in any state. */
     int listed(Watchable observer) {
         return eyes(observer).view.size();
     }

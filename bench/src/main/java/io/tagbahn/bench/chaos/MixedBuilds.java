@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What is written through one node of a cluster of several builds, and read through every other. */
+/** Writes through each node of a mixed-version cluster and reads through all of them. */
 final class MixedBuilds implements AutoCloseable {
 
     private static final Duration LEASE = Duration.ofMinutes(5);
@@ -35,7 +35,7 @@ final class MixedBuilds implements AutoCloseable {
             ("<" + FILM + "> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + WORK + "> .")
                     .getBytes(StandardCharsets.UTF_8));
 
-    /** Taken out by an operator before anything else: it has to stay so. */
+    /** Tag of an instance that is set to DRAINING at the start. The override must survive every upgrade. */
     private static final String DRAINED = "urn:mixed:drained";
 
     private final Map<ProcessNode, RegistryClient> clients = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ final class MixedBuilds implements AutoCloseable {
     private int foundAfterwards;
     private int handedOutAgain;
 
-    /** Puts an ontology and takes an instance out. */
+    /** Uploads an ontology and overrides one instance's status. */
     MixedBuilds(ProcessCluster cluster, RegistryClient services) {
         cluster.nodes().forEach(node -> clients.put(node, node.client()));
         services.ontologies().put(WORKS);
@@ -56,7 +56,9 @@ final class MixedBuilds implements AutoCloseable {
         services.setStatus(drained.id(), InstanceStatus.DRAINING, Optional.of("disk"));
     }
 
-    /** Registers through each node, reads through all, keeps a lease through the next one, and deregisters there. */
+    /**
+     * For each node: registers through it, reads through all nodes, then renews and deregisters through the next node.
+     */
     void tryOut() {
         List<RegistryClient> all = List.copyOf(clients.values());
         for (int i = 0; i < all.size(); i++) {
@@ -72,7 +74,7 @@ final class MixedBuilds implements AutoCloseable {
                 RegistryClient next = all.get((i + 1) % all.size());
                 if (!next.heartbeat(List.of(lease)).unknown().isEmpty()) {
                     wrong++;
-                    note("a heartbeat is answered as unknown", i + " and the next");
+                    note("heartbeat reported an unknown lease", "the node after node " + i);
                 }
                 next.deregister(lease);
                 clients.forEach((node, client) -> gone(node, client, tags.get(0)));
@@ -92,7 +94,7 @@ final class MixedBuilds implements AutoCloseable {
             boolean byMeaning = works.matches().stream().anyMatch(match -> holds(match.instances(), instance));
             if (!byTag || !byMeaning) {
                 wrong++;
-                note("not found by " + (byTag ? "meaning" : "tag"), node.id());
+                note("not found by " + (byTag ? "concept" : "tag"), node.id());
             }
         } catch (NoPeersAvailable e) {
             wrong++;
@@ -103,7 +105,7 @@ final class MixedBuilds implements AutoCloseable {
         }
         if (isFound(client, DRAINED)) {
             handedOutAgain++;
-            note("what an operator took out is handed out", node.id());
+            note("drained instance returned", node.id());
         }
     }
 
@@ -150,7 +152,8 @@ final class MixedBuilds implements AutoCloseable {
                         .with("failed", failed)
                         .with("foundAfterwards", foundAfterwards)
                         .with("drainedHandedOut", handedOutAgain),
-                "whatever the builds: right through any node as soon as register has answered, gone soon after deregister",
+                "in every mix of versions, all nodes return an instance once it is "
+                        + "registered and drop it soon after it is deregistered",
                 wrong == 0 && failed == 0 && foundAfterwards == 0 && handedOutAgain == 0);
     }
 

@@ -13,8 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
- * Hosts of their own on this machine: network namespaces behind one bridge, which this process reaches as well. Links
- * between hosts are cut by packet filters within the namespaces. Linux, as root.
+ * Simulates hosts with network namespaces on one bridge, which this process can also reach. Packet filters inside the
+ * namespaces cut links. Requires Linux and root.
  */
 final class NetworkLab implements AutoCloseable {
 
@@ -31,7 +31,7 @@ final class NetworkLab implements AutoCloseable {
         this.hosts = hosts;
     }
 
-    /** Why there can be no such network on this machine; absent where there can. */
+    /** The reason this machine cannot create the network, or empty if it can. */
     static Optional<String> obstacle() {
         if (!Files.isDirectory(Path.of("/proc/self/ns"))) {
             return Optional.of("needs Linux with network namespaces");
@@ -51,7 +51,7 @@ final class NetworkLab implements AutoCloseable {
 
     static NetworkLab open(int hosts) {
         if (hosts < 1 || hosts > HOSTS_MAX) {
-            throw new IllegalArgumentException(hosts + " hosts are not within 1.." + HOSTS_MAX);
+            throw new IllegalArgumentException("hosts must be between 1 and " + HOSTS_MAX + ", got " + hosts);
         }
         int id = ThreadLocalRandom.current().nextInt(1, 255);
         NetworkLab lab = new NetworkLab("tbc" + id, "10.213." + id + ".", hosts);
@@ -89,12 +89,12 @@ final class NetworkLab implements AutoCloseable {
         return net + host;
     }
 
-    /** What a command is to begin with that runs on a host. */
+    /** The command prefix that runs a program on a host. */
     List<String> on(int host) {
         return List.of("ip", "netns", "exec", namespace(host));
     }
 
-    /** No packet gets from these to those any more; the other way is as it was. */
+    /** Drops packets from one group of hosts to another. The reverse direction is unaffected. */
     void cut(List<Integer> from, List<Integer> to) {
         String sources = from.stream().map(this::address).collect(Collectors.joining(", "));
         for (int host : to) {
@@ -108,13 +108,13 @@ final class NetworkLab implements AutoCloseable {
         }
     }
 
-    /** No packet gets from one of the groups to the other. */
+    /** Drops packets between two groups in both directions. */
     void part(List<Integer> one, List<Integer> other) {
         cut(one, other);
         cut(other, one);
     }
 
-    /** All packets get through again. */
+    /** Removes all packet filters. */
     void heal() {
         for (int host = 1; host <= hosts; host++) {
             List<String> line = new ArrayList<>(on(host));
@@ -146,7 +146,7 @@ final class NetworkLab implements AutoCloseable {
         }
     }
 
-    /** Removes all of it; what runs on a host goes on without a network. */
+    /** Removes the namespaces and the bridge. Processes on the hosts keep running without a network. */
     @Override
     public void close() {
         for (int host = 1; host <= hosts; host++) {
@@ -159,7 +159,7 @@ final class NetworkLab implements AutoCloseable {
         try {
             ip(arguments);
         } catch (ScenarioFailure e) {
-            // It was never made.
+            // It was never created.
         }
     }
 }

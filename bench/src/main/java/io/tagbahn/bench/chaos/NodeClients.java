@@ -8,7 +8,7 @@ import io.tagbahn.model.HostPort;
 import java.time.Duration;
 import java.util.List;
 
-/** Clients of one node only. */
+/** Creates clients that are pinned to one node. */
 final class NodeClients {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
@@ -17,7 +17,7 @@ final class NodeClients {
 
     private NodeClients() {}
 
-    /** One that repeats nothing, and is connected again soon after the node is back. */
+    /** Creates a client that neither retries nor caches, and reconnects quickly when the node restarts. */
     static RegistryClient of(HostPort address) {
         RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries(List.of(address));
         config = config.withNodes(config.nodes().withoutFollowing())

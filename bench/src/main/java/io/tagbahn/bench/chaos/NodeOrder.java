@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a node in a process of its own is started with.
+ * The launch parameters of a node process.
  *
- * @param folder for its data and its log
- * @param within a command that becomes the node's, such as {@code nice -n 19}; none where empty
- * @param jvm arguments of its JVM
- * @param options of {@code tagbahn serve}, besides id and data directory
+ * @param folder holds its data and log
+ * @param within a command prefix that execs the node, such as {@code nice -n 19}; may be empty
+ * @param jvm JVM arguments
+ * @param options options of {@code tagbahn serve}, other than the id and data directory
  */
 public record NodeOrder(String id, Path folder, List<String> within, List<String> jvm, List<String> options) {
 
-    /** Its log, within the folder. */
+    /** The name of the log file in the folder. */
     public static final String LOG = "node.log";
 
     public NodeOrder {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
-/** What starts nodes in processes of their own. */
+/** Starts node processes. */
 @FunctionalInterface
 public interface NodeStarter {
 
-    /** Starts one and does not wait for it. */
+    /** Starts a node without waiting for it to become ready. */
     StartedNode start(NodeOrder order);
 }

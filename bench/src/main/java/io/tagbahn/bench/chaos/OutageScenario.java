@@ -29,9 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * All nodes are killed, and started again without what they held, while services look hosts up out of answers that their
- * clients keep, and call them through {@link Caller}s: who lacks hosts meanwhile, and
- * what the nodes get to do when they are back.
+ * Kills all nodes and restarts them without data, while clients serve lookups from their caches and make calls through
+ * {@link Caller}s. Counts lookups without hosts and measures the load on the nodes when they return.
  */
 final class OutageScenario implements Scenario {
 
@@ -62,10 +61,10 @@ final class OutageScenario implements Scenario {
         return "outage";
     }
 
-    /** A client, as a service has it, what it looks up, and its caller of the hosts of the first tag. */
+    /** A simulated service: its client, the tags it looks up, and a caller for the first tag. */
     private record Asker(RegistryClient client, List<String> tags, Caller caller) {
 
-        /** A call that does nothing at its host, so that it can fail only for lack of one. */
+        /** Makes a no-op call, which can only fail for lack of a host. */
         void call() {
             caller.call(CALL_TIMEOUT, Idempotency.IDEMPOTENT, CalledHost::address);
         }
@@ -74,14 +73,14 @@ final class OutageScenario implements Scenario {
             return client.tagDiscover(tags.get(index));
         }
 
-        /** Whether all of its answers hold an instance. */
+        /** Whether every lookup result contains the instance. */
         boolean seesEverywhere(InstanceId id) {
             return tags.stream()
                     .allMatch(tag -> client.tagDiscover(tag).instances().getOrDefault(tag, List.of()).stream()
                             .anyMatch(instance -> instance.id().equals(id)));
         }
 
-        /** Whether the registry has given all of its answers, and whole, after a moment. */
+        /** Whether every lookup result is complete and was fetched after the given time. */
         boolean isWholeSince(long nanos) {
             return tags.stream().allMatch(tag -> {
                 TagPeers found = client.tagDiscover(tag);
@@ -90,7 +89,7 @@ final class OutageScenario implements Scenario {
         }
     }
 
-    /** Looks hosts up and calls them, all the time. */
+    /** Continuously looks up hosts and calls them. */
     private static final class Callers implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final AtomicLong calls = new AtomicLong();
@@ -207,13 +206,13 @@ final class OutageScenario implements Scenario {
         try (Callers callers = new Callers(askers, run.random())) {
             Waiting.pause(SPREADING);
             double normal = attemptsPerSecond(askers, run.quick() ? QUICK_NORMAL : NORMAL);
-            run.tell("attempts a second: " + Math.round(normal));
+            run.tell("attempts per second: " + Math.round(normal));
             cluster.nodes().forEach(ProcessNode::kill);
             cluster.nodes().forEach(cluster::forget);
             double during = attemptsPerSecond(askers, outage);
             cluster.startAll();
             Waiting.orFail(
-                    "the return of a node", () -> cluster.nodes().stream().anyMatch(ProcessNode::isReady), FRESH_MAX);
+                    "a node to become ready", () -> cluster.nodes().stream().anyMatch(ProcessNode::isReady), FRESH_MAX);
             long backNanos = System.nanoTime();
             Return back = new Return(askers, backNanos, services, () -> news(fleet));
             back.watch();
@@ -222,7 +221,7 @@ final class OutageScenario implements Scenario {
         }
     }
 
-    /** Something that is new after the return, and that every answer has once it was asked for anew. */
+    /** A marker instance with every tag, registered after the outage. A result that contains it has been refreshed. */
     private static RegisterRequest news(Fleet fleet) {
         return Requests.replace(
                 Instance.of(Fleet.service("news"), Fleet.address(INSTANCES)),
@@ -230,7 +229,7 @@ final class OutageScenario implements Scenario {
                 NEWS_LEASE);
     }
 
-    /** What happens from the moment on at which a node is ready. */
+    /** Observes the recovery, starting when the first node is ready. */
     private static final class Return {
         private final List<Asker> askers;
         private final long backNanos;
@@ -256,7 +255,8 @@ final class OutageScenario implements Scenario {
             while (attemptsBySecond.size() < SECONDS_AFTER || wholeNanos == 0 || refreshedNanos == 0) {
                 long now = System.nanoTime();
                 if (now - backNanos > FRESH_MAX.toNanos()) {
-                    throw new ScenarioFailure("answers are not whole again after " + FRESH_MAX.toSeconds() + " s");
+                    throw new ScenarioFailure(
+                            "lookup results were not complete again within " + FRESH_MAX.toSeconds() + " s");
                 }
                 if (now - backNanos >= second * SECOND_NANOS) {
                     long attempts = attempts(askers);
@@ -277,7 +277,7 @@ final class OutageScenario implements Scenario {
             }
         }
 
-        /** Tries again and again, so that its success is the moment at which the registry takes registrations. */
+        /** Retries the marker's registration. Its success shows when the registry accepts writes again. */
         private void tell(long now) {
             if (telling.isCompletedExceptionally()) {
                 telling = services.advertiseAsync(news.get()).toCompletableFuture();
@@ -330,9 +330,9 @@ final class OutageScenario implements Scenario {
                         .withMillis("backToRegisteredMillis", back.registeredNanos - back.backNanos)
                         .withMillis("registeredToRefreshedMillis", back.refreshedNanos - back.registeredNanos)
                         .withMillis("backToWholeMillis", back.wholeNanos - back.backNanos),
-                "no lookup without hosts, no failed call;"
-                        + " in the first second at most twice the attempts of a usual one; all answers"
-                        + " asked for anew within " + FRESH_AIM.toSeconds() + " s of the registry taking registrations",
+                "no lookup without hosts, no failed call; at most twice the normal request rate "
+                        + "in the first second; all cached results refreshed within " + FRESH_AIM.toSeconds()
+                        + " s of the registry accepting registrations",
                 reached);
     }
 }

@@ -3,7 +3,7 @@ package io.tagbahn.bench.chaos;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** How long this process itself stood still: gaps no longer than that say nothing of the registry. */
+/** Measures pauses of this process. Gaps no longer than such a pause cannot be attributed to the registry. */
 final class OwnPauses implements AutoCloseable {
 
     private static final long BEAT_NANOS = 5_000_000;
@@ -27,7 +27,7 @@ final class OwnPauses implements AutoCloseable {
         }
     }
 
-    /** The longest so far; for the processor, not for sockets. */
+    /** The longest scheduling or GC pause so far. Does not cover network delays. */
     long longestNanos() {
         return longestNanos;
     }

@@ -14,7 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Hosts that cannot reach each other for a while: how long until all see all again, and whether anything is lost. */
+/**
+ * Partitions the network, then measures how long membership takes to converge after healing and whether data was lost.
+ */
 final class PartitionScenario implements Scenario {
 
     private static final int HOSTS = 6;
@@ -27,7 +29,7 @@ final class PartitionScenario implements Scenario {
     private static final Duration AGREEMENT_MAX = Duration.ofMinutes(2);
     private static final Duration REPAIR_MAX = Duration.ofSeconds(40);
 
-    /** How packets are stopped. */
+    /** The kind of partition. */
     private enum Cut {
         HALVES("halves are parted"),
         HALVES_SEED_DEAD("halves are parted, and the only seed dies meanwhile"),
@@ -132,9 +134,9 @@ final class PartitionScenario implements Scenario {
                         .with("leasesLostWhileParted", lostWhileParted)
                         .with("leasesLost", fleet.lost() - lostBefore),
                 cut == Cut.ONE_LINK
-                        ? "nobody removed, and everything found everywhere"
-                        : "all see all within " + AIM.toMillis() + " ms, and everything is found everywhere "
-                                + REPAIR_MAX.toSeconds() + " s later",
+                        ? "no member is removed; every node finds everything"
+                        : "membership converges within " + AIM.toMillis()
+                                + " ms; every node finds everything within another " + REPAIR_MAX.toSeconds() + " s",
                 merged && calm && found && missing == 0 && mergedNanos - healedNanos <= AIM.toNanos());
     }
 
@@ -153,7 +155,7 @@ final class PartitionScenario implements Scenario {
         return "urn:" + lowerCase(cut) + ":" + index;
     }
 
-    /** Through each node that runs; says how many instances that makes. */
+    /** Registers one instance through each running node and returns their number. */
     private static int registerOnBothSides(ProcessCluster cluster, Cut cut) {
         int index = 0;
         for (ProcessNode node : cluster.nodes()) {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
-/** A node sleeps for five seconds and wakes: nobody may bury a healthy one for it, it least of all. */
+/** Freezes a node for five seconds. No node, including the frozen one, may declare a healthy node dead. */
 final class PauseScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -15,7 +15,7 @@ final class PauseScenario implements Scenario {
     private static final int CLUSTERS = 3;
     private static final Duration SLEEP = Duration.ofSeconds(5);
 
-    /** Longer than anybody may be under suspicion before its end is believed in. */
+    /** Longer than the longest suspicion timeout. */
     private static final Duration AFTERWARDS = Duration.ofSeconds(6);
 
     private static final Duration QUICK_AFTERWARDS = Duration.ofSeconds(3);
@@ -26,7 +26,7 @@ final class PauseScenario implements Scenario {
         return "pause";
     }
 
-    /** What the clusters, which run at the same time, have seen together. */
+    /** Totals across the concurrently running clusters. */
     private static final class Seen {
         private final AtomicLong trials = new AtomicLong();
         private final AtomicLong removed = new AtomicLong();
@@ -64,7 +64,7 @@ final class PauseScenario implements Scenario {
                         .with("healthySuspected", seen.suspected.get())
                         .with("sleeperRemoved", seen.sleeperRemoved.get())
                         .withTimes("sleeperBack", seen.back),
-                "no healthy node removed by anyone",
+                "no healthy node removed",
                 seen.removed.get() == 0));
     }
 
@@ -84,7 +84,7 @@ final class PauseScenario implements Scenario {
                 sleeper.thaw();
                 Waiting.pause(afterwards);
                 List<MemberViews.Change> changes = views.changesSince(begunNanos);
-                Waiting.orFail("the return of the sleeper", () -> views.agree(cluster.nodes(), wokenNanos), BACK_MAX);
+                Waiting.orFail("the frozen node to rejoin", () -> views.agree(cluster.nodes(), wokenNanos), BACK_MAX);
                 seen.back.recordValue(Math.max(0, views.lastChangeNanos() - wokenNanos));
                 sleeper.trust();
                 seen.trials.incrementAndGet();

@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports of the loopback for nodes, each with the one above it. */
+/** Finds free pairs of consecutive loopback ports. */
 final class Ports {
 
-    /** Below what systems give to outgoing connections: a node that is restarted would find its port taken by one. */
+    /** Below the ephemeral range, where an outgoing connection could take a restarting node's port. */
     private static final int FIRST = 12_000;
 
     private static final int LAST = 31_000;
 
     private Ports() {}
 
-    /** Ports that were free a moment ago. */
+    /** Returns the lower port of each pair. The ports are not reserved. */
     static List<Integer> free(int nodes) {
         List<Integer> found = new ArrayList<>();
         int port = FIRST + 2 * ThreadLocalRandom.current().nextInt((LAST - FIRST) / 2);
@@ -33,7 +33,7 @@ final class Ports {
             }
         }
         if (found.size() < nodes) {
-            throw new ScenarioFailure("no " + nodes + " free pairs of ports within " + FIRST + ".." + LAST);
+            throw new ScenarioFailure("cannot find " + nodes + " free port pairs between " + FIRST + " and " + LAST);
         }
         return found;
     }

@@ -15,10 +15,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster of nodes in processes of their own on this machine; the first node is the seed of all others. */
+/** A local cluster with one process per node. The first node is the seed. */
 final class ProcessCluster implements AutoCloseable {
 
-    /** Many nodes share two cores: small heaps, and compiled code that is cheap to make. */
+    /** Small heaps and only the C1 compiler, because many nodes share few cores. */
     private static final List<String> JVM =
             List.of("-Xmx96m", "-Xms16m", "-XX:-UseG1GC", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -28,8 +28,8 @@ final class ProcessCluster implements AutoCloseable {
     private final List<ProcessNode> nodes = new ArrayList<>();
 
     /**
-     * @param options of every node
-     * @param ports of the loopback, one for each node
+     * @param options options for every node
+     * @param ports one loopback port per node
      */
     ProcessCluster(NodeStarter starter, Path folder, List<String> options, List<Integer> ports) {
         this.starter = starter;
@@ -38,7 +38,7 @@ final class ProcessCluster implements AutoCloseable {
         ports.forEach(port -> add(HostPort.parse("127.0.0.1:" + port), List.of()));
     }
 
-    /** Adds a node, which is not started by this. */
+    /** Adds a node without starting it. */
     ProcessNode add(HostPort address, List<String> within) {
         String id = "node-" + (nodes.size() + 1);
         List<String> all = new ArrayList<>(options);
@@ -51,7 +51,7 @@ final class ProcessCluster implements AutoCloseable {
         return node;
     }
 
-    /** Adds a node at a free port of this machine, which is not started by this. */
+    /** Adds a node on a free loopback port without starting it. */
     ProcessNode addLocal(List<String> within) {
         return add(HostPort.parse("127.0.0.1:" + Ports.free(1).get(0)), within);
     }
@@ -83,12 +83,12 @@ final class ProcessCluster implements AutoCloseable {
         return folder;
     }
 
-    /** Begins to watch who is a member in whose eyes. */
+    /** Starts polling every node's member list. */
     MemberViews watch() {
         return new MemberViews(nodes());
     }
 
-    /** A client of all nodes, as a service has it. */
+    /** Creates a client that may use any node, like a service's client. */
     RegistryClient client() {
         return RegistryClient.connect(config());
     }
@@ -96,13 +96,13 @@ final class ProcessCluster implements AutoCloseable {
     RegistryClientConfig config() {
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(nodes.stream().map(ProcessNode::address).toList());
-        // What is measured is what the registry answers, not what its clients remember.
+        // Disable the cache: the scenarios test the registry's responses.
         return config.withCall(CallConfig.defaults())
                 .withNodes(config.nodes().withoutFollowing())
                 .withKept(config.kept().none());
     }
 
-    /** Removes what a node that doesn't run would remember. */
+    /** Deletes a stopped node's data, except its logs. */
     void forget(ProcessNode node) {
         Path data = node.order().folder();
         try (Stream<Path> files = Files.walk(data)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A node in a process of its own that comes and goes, and always has the same id and address. */
+/** A node process that can be stopped and restarted with the same id and address. */
 final class ProcessNode implements Watchable {
 
     private static final Duration START_MAX = Duration.ofMinutes(3);
@@ -41,17 +41,17 @@ final class ProcessNode implements Watchable {
         return order;
     }
 
-    /** Starts differently the next time. */
+    /** Sets the launch parameters for the next start. */
     void order(NodeOrder newOrder) {
         order = newOrder;
     }
 
-    /** Is of another build the next time it starts. */
+    /** Sets the build for the next start. */
     void build(NodeStarter newStarter) {
         starter = newStarter;
     }
 
-    /** Whether it has been ready since it was started, and nobody has done anything to it since. */
+    /** Whether the node has become ready and has not been killed, stopped or frozen since. */
     boolean isUp() {
         return up;
     }
@@ -67,22 +67,22 @@ final class ProcessNode implements Watchable {
     void awaitReady() {
         Process process = process();
         Waiting.orFail(
-                "the start of " + id() + ", whose log is in " + order.folder(),
+                id() + " to start (its log is in " + order.folder() + ")",
                 () -> isReady() || !process.isAlive(),
                 START_MAX);
         if (!process.isAlive()) {
-            throw new ScenarioFailure(id() + " has ended: " + lastWords());
+            throw new ScenarioFailure(id() + " exited: " + lastWords());
         }
         up = true;
     }
 
-    /** The end of its log, which is gone with the folder where nobody asked to keep it. */
+    /** The last log line. It goes into the error because the folder is deleted by default. */
     private String lastWords() {
         try {
             List<String> lines = Files.readAllLines(order.folder().resolve(NodeOrder.LOG));
-            return lines.isEmpty() ? "it said nothing" : lines.get(lines.size() - 1);
+            return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
         } catch (IOException e) {
-            return "its log can't be read: " + e;
+            return "cannot read its log: " + e;
         }
     }
 
@@ -92,7 +92,7 @@ final class ProcessNode implements Watchable {
         awaitEnd();
     }
 
-    /** Has it leave in order, and waits for its end; whether it ended so. */
+    /** Shuts the node down gracefully and returns whether it exited with 0. */
     boolean stop() {
         up = false;
         process().destroy();
@@ -105,12 +105,12 @@ final class ProcessNode implements Watchable {
         signal("STOP");
     }
 
-    /** Goes on; not {@linkplain #isUp up} before {@link #trust}. */
+    /** Resumes the process. It does not count as {@linkplain #isUp up} until {@link #trust} is called. */
     void thaw() {
         signal("CONT");
     }
 
-    /** Says that what happened to it is over. */
+    /** Marks the node as up after a fault. */
     void trust() {
         up = true;
     }
@@ -121,16 +121,17 @@ final class ProcessNode implements Watchable {
                             "kill", "-" + name, Long.toString(process().pid()))
                     .start();
             if (kill.waitFor() != 0) {
-                throw new ScenarioFailure("no signal " + name + " to " + id() + ": exit code " + kill.exitValue());
+                throw new ScenarioFailure(
+                        "cannot send SIG" + name + " to " + id() + ": kill exited with " + kill.exitValue());
             }
         } catch (IOException e) {
-            throw new ScenarioFailure("no signal " + name + " to " + id(), e);
+            throw new ScenarioFailure("cannot send SIG" + name + " to " + id(), e);
         } catch (InterruptedException e) {
             throw Waiting.interrupted();
         }
     }
 
-    /** Ends the process, if there is one, without waiting. */
+    /** Kills the process, if any, without waiting. */
     void abandon() {
         up = false;
         if (started != null) {
@@ -151,7 +152,7 @@ final class ProcessNode implements Watchable {
         try {
             if (!process().waitFor(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
                 process().destroyForcibly();
-                throw new ScenarioFailure(id() + " has not ended within " + STOP_MAX.toSeconds() + " s");
+                throw new ScenarioFailure(id() + " did not exit within " + STOP_MAX.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             throw Waiting.interrupted();

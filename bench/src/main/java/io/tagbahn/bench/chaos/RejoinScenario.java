@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 
-/** A node that was killed is started again at its address: how long until all nodes see all again. */
+/** Restarts a killed node on the same address and measures the time until membership converges. */
 final class RejoinScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -22,11 +22,11 @@ final class RejoinScenario implements Scenario {
     private static final Duration BACK_MAX = Duration.ofMinutes(3);
     private static final String SERVICE = "lighthouse";
 
-    /** Which node comes back, and with what. */
+    /** Which node restarts, and whether it keeps its data. */
     private enum Which {
         ANOTHER("a node on its data", true),
         SEED("the only seed of all others, on its data", true),
-        /** It has no way of knowing that it isn't the first of its cluster, until the others find it. */
+        /** It cannot know that a cluster exists until the other nodes contact it. */
         EMPTY_SEED("the only seed of all others, without its data", false);
 
         private final String text;
@@ -70,7 +70,7 @@ final class RejoinScenario implements Scenario {
                     cluster.nodes().stream().filter(each -> each != node).toList();
             node.kill();
             Waiting.orFail(
-                    "the death of " + node.id(),
+                    "all nodes to remove " + node.id(),
                     () -> others.stream().noneMatch(other -> views.isMember(other, node.id())),
                     BACK_MAX);
             if (which == Which.EMPTY_SEED) {
@@ -81,7 +81,7 @@ final class RejoinScenario implements Scenario {
                 node.start();
                 node.awaitReady();
                 long readyNanos = System.nanoTime();
-                Waiting.orFail("the return of " + node.id(), () -> views.agree(cluster.nodes(), startNanos), BACK_MAX);
+                Waiting.orFail(node.id() + " to rejoin", () -> views.agree(cluster.nodes(), startNanos), BACK_MAX);
                 long backNanos = System.nanoTime();
                 fromStart.recordValue(backNanos - startNanos);
                 fromReady.recordValue(Math.max(0, backNanos - readyNanos));
@@ -100,12 +100,12 @@ final class RejoinScenario implements Scenario {
                         .withTimes("startToReady", process)
                         .withTimes("afterReady", fromReady)
                         .with("emptyAnswers", empty),
-                "back within " + AIM.toMillis() + " ms of the start of its process"
-                        + (which.remembers ? "; never an empty answer" : ""),
+                "rejoins within " + AIM.toMillis() + " ms of process start"
+                        + (which.remembers ? "; never returns an empty result" : ""),
                 fromStart.getValueAtPercentile(99) <= AIM.toNanos() && (empty == 0 || !which.remembers));
     }
 
-    /** Asks a node all the time for what is registered. */
+    /** Polls a node for the registered service and counts empty results. */
     private static final class Beacon implements AutoCloseable {
         private final RegistryClient client;
         private final AtomicBoolean closed = new AtomicBoolean();
@@ -125,7 +125,7 @@ final class RejoinScenario implements Scenario {
                 } catch (NoPeersAvailable e) {
                     empty.incrementAndGet();
                 } catch (RegistryException e) {
-                    // It is starting.
+                    // The node is still starting.
                 }
                 Waiting.pause(Duration.ofMillis(5));
             }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Healthy nodes that were taken for dead. */
+/** Counts false positives of the failure detector. */
 final class Removals {
 
     private Removals() {}
 
-    /** How often one of the subjects was held to be no member by one of the observers. */
+    /** The number of times an observer removed one of the subjects. */
     static long of(List<ProcessNode> observers, List<MemberViews.Change> changes, List<ProcessNode> subjects) {
         Set<String> observing = ids(observers);
         Set<String> healthy = ids(subjects);
@@ -23,7 +23,7 @@ final class Removals {
                 .count();
     }
 
-    /** How often one of the subjects was under suspicion with one of the observers. */
+    /** The number of times an observer suspected one of the subjects. */
     static long suspicions(List<ProcessNode> observers, List<MemberViews.Change> changes, List<ProcessNode> subjects) {
         Set<String> observing = ids(observers);
         Set<String> healthy = ids(subjects);

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Registrations as they are sent. */
+/** Builds registration requests. */
 final class Requests {
 
     private Requests() {}
 
-    /** A whole one, newer than those before. */
+    /** A full registration whose generation is the current time. */
     static RegisterRequest replace(Instance instance, List<Tag> tags, Duration lease) {
         return new RegisterRequest(
                 instance, tags, Optional.of(lease), RegisterMode.REPLACE, OptionalLong.of(System.currentTimeMillis()));

@@ -3,16 +3,16 @@ package io.tagbahn.bench.chaos;
 
 import java.util.List;
 
-/** One way in which things go wrong, and what is to be seen then. */
+/** A fault to inject and the behaviour expected under it. */
 interface Scenario {
 
     String name();
 
-    /** Whether it is short enough to be part of a quick run of all. */
+    /** Whether a quick run includes this scenario by default. */
     default boolean isShort() {
         return true;
     }
 
-    /** Runs it on clusters of its own. */
+    /** Runs the scenario on fresh clusters. */
     List<Finding> run(ChaosRun run);
 }

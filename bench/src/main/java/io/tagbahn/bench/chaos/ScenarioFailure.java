@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
-/** Something did not happen without which a scenario makes no sense, such as the start of a node. */
+/** A scenario cannot continue, for example because a node did not start. */
 final class ScenarioFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;

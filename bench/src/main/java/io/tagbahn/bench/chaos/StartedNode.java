@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A node's process.
  *
- * @param process whose pid is the node's
- * @param ready completes when the node has said that it answers; with false where it has ended before
+ * @param process has the node's pid
+ * @param ready completes with true when the node reports that it is ready, or with false if it exits first
  */
 public record StartedNode(Process process, CompletableFuture<Boolean> ready) {}

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A node gets hardly any processor time: nobody may bury a healthy one for it, and no key moves between those. */
+/** Starves a node of CPU. No healthy node may be declared dead, and no key may move between healthy nodes. */
 final class StarveScenario implements Scenario {
 
     private static final int NODES = 5;
@@ -55,7 +55,7 @@ final class StarveScenario implements Scenario {
         }
     }
 
-    /** The node runs at the lowest priority, beside processes that take all there is. */
+    /** Runs the node at the lowest priority while busy loops occupy every core. */
     private Finding hogged(ChaosRun run, int size) {
         try (ProcessCluster cluster = new ProcessCluster(
                 run.starter(), run.freshFolder(name()), List.of("--replicas", "3"), Ports.free(size - 1))) {
@@ -74,7 +74,7 @@ final class StarveScenario implements Scenario {
             }
             Waiting.pause(HOGGED);
         } catch (IOException e) {
-            throw new ScenarioFailure("no busy processes", e);
+            throw new ScenarioFailure("cannot start the busy loops", e);
         } finally {
             hogs.forEach(Process::destroyForcibly);
         }
@@ -92,7 +92,8 @@ final class StarveScenario implements Scenario {
             long woken = System.nanoTime();
             Waiting.pause(AFTERWARDS);
             List<MemberViews.Change> changes = views.changesSince(begunNanos);
-            Waiting.orFail("agreement afterwards", () -> views.agree(cluster.nodes(), woken), BACK_MAX);
+            Waiting.orFail(
+                    "membership to converge after the starvation", () -> views.agree(cluster.nodes(), woken), BACK_MAX);
             starved.trust();
             keys.stop();
             long removed = Removals.of(healthy, changes, healthy);
@@ -110,7 +111,7 @@ final class StarveScenario implements Scenario {
                             .with("keysWatched", KEYS)
                             .with("ownersAsked", keys.asked())
                             .with("keysMovedBetweenHealthy", keys.moved()),
-                    "no healthy node removed by anyone; no key moves between healthy owners",
+                    "no healthy node removed; no key moves between healthy owners",
                     removed == 0 && removedByStarved == 0 && keys.moved() == 0);
         }
     }

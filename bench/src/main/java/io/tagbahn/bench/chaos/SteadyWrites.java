@@ -20,16 +20,16 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
 /**
- * Registrations at a fixed rate through some nodes in turn; a call that fails is not made again.
+ * Sends registrations at a fixed rate to several nodes in turn, without retries.
  *
- * <p>Most are new generations of the same instances, so that the nodes' small heaps do. Every tenth is of a new
- * instance, which all of these nodes are asked for as soon as it has been answered.
+ * <p>Most replace existing instances, so that the data fits the nodes' small heaps. Every tenth is a new instance,
+ * which is looked up on all these nodes as soon as it is acknowledged.
  */
 final class SteadyWrites implements AutoCloseable {
 
     private static final int RECURRING = 2_000;
     private static final int NEW_EVERY = 10;
-    /** Longer than any scenario: nobody sends heartbeats. */
+    /** Outlasts any scenario, because no heartbeats are sent. */
     private static final Duration LEASE = Duration.ofHours(1);
 
     private final List<RegistryClient> clients;
@@ -43,14 +43,14 @@ final class SteadyWrites implements AutoCloseable {
     }
 
     /**
-     * What came of a stretch of time.
+     * The result of one phase.
      *
-     * @param visibleNanos from the sending of a new instance until all nodes had answered with it
-     * @param unseen new instances that were refused, or that some node didn't answer with at once
+     * @param visibleNanos time from sending a new instance until all nodes returned it
+     * @param unseen new instances that were rejected, or that some node did not return immediately
      */
     record Stretch(LoopOutcome registered, Histogram visibleNanos, long unseen) {}
 
-    /** Goes on for a while, and until all has been answered. */
+    /** Runs for the given duration and waits for all responses. */
     Stretch run(Duration length) {
         Histogram visibleNanos = new SynchronizedHistogram(3);
         List<CompletableFuture<Boolean>> seen = new ArrayList<>();
@@ -109,14 +109,14 @@ final class SteadyWrites implements AutoCloseable {
         return "urn:tag:" + index;
     }
 
-    /** Which instance each tag leads to, of all registrations that were granted. */
+    /** The expected instance id for each tag, over all successful registrations. */
     Map<String, String> instanceByTag() {
         return granted.entrySet().stream()
                 .collect(Collectors.toMap(
                         each -> tag(each.getKey()), each -> each.getValue().id().value()));
     }
 
-    /** Their service names and tags. */
+    /** The service names and tags of all successful registrations. */
     List<String> entries() {
         return granted.keySet().stream()
                 .flatMap(index -> Stream.of(name(index), tag(index)))

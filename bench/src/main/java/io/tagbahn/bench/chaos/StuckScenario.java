@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
- * A node takes connections and never answers while registrations go on (FF-07): once the others have noticed, they
- * are no slower than before, and it catches up when it wakes.
+ * A node accepts connections but never responds while registrations continue. Once the other nodes detect this, their
+ * latency must return to normal. The node must catch up when it resumes.
  */
 final class StuckScenario implements Scenario {
 
@@ -23,12 +23,15 @@ final class StuckScenario implements Scenario {
     private static final int REPLICAS = 3;
     private static final int PER_SECOND = 500;
     private static final int RISE_PERCENT_MAX = 20;
-    /** A node's usual collector: a p99 would be that of the serial one's pauses, which other scenarios take for its size. */
+    /**
+     * Uses a node's normal collector. Pauses of the serial collector, which other scenarios use to save memory, would
+     * dominate the p99.
+     */
     private static final List<String> JVM = List.of("-Xms192m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
 
     private static final Duration WARM = Duration.ofSeconds(30);
     private static final Duration MEASURED = Duration.ofSeconds(15);
-    /** For the others to give it up, and to share out what it owned. */
+    /** Time for the other nodes to declare the node dead and take over its keys. */
     private static final Duration NOTICING = Duration.ofSeconds(15);
 
     private static final Duration QUICK_STRETCH = Duration.ofSeconds(4);
@@ -65,7 +68,7 @@ final class StuckScenario implements Scenario {
         stuck.freeze();
         Stretch noticing = writes.run(run.quick() ? QUICK_STRETCH : NOTICING);
         Stretch frozen = writes.run(measured);
-        // Their heaps are small, and one that has run out of it ends.
+        // The heaps are small, and a node exits when it runs out of memory.
         long ended = cluster.nodes().stream().filter(node -> !node.isRunning()).count();
 
         Figures figures = new Figures()
@@ -78,13 +81,12 @@ final class StuckScenario implements Scenario {
         boolean noSlower = isNoSlower(
                         before.registered().latencyNanos(), frozen.registered().latencyNanos())
                 && isNoSlower(before.visibleNanos(), frozen.visibleNanos());
-        String times = run.quick()
-                ? ""
-                : "; p99 of register and of visibility at most " + RISE_PERCENT_MAX + " % above those before";
+        String times =
+                run.quick() ? "" : "; p99 of registration and visibility rises by at most " + RISE_PERCENT_MAX + " %";
         return Finding.of(
                 name(),
                 figures.with("nodesEnded", ended),
-                "no node ends; once it is noticed, nothing fails or is unseen" + times,
+                "no node exits; after detection, every registration succeeds and is visible" + times,
                 ended == 0 && frozen.registered().failures() == 0 && frozen.unseen() == 0 && (run.quick() || noSlower));
     }
 
@@ -100,7 +102,7 @@ final class StuckScenario implements Scenario {
     }
 
     private Finding thaw(ChaosRun run, ProcessCluster cluster, ProcessNode stuck, SteadyWrites writes) {
-        // Its answers alone would show nothing: it asks others for what it lacks.
+        // Count stored entries. Lookups would prove nothing, because the node forwards them to other owners.
         long owned = owned(cluster, stuck, writes.entries());
         long wokenNanos = System.nanoTime();
         stuck.thaw();
@@ -120,12 +122,12 @@ final class StuckScenario implements Scenario {
             return Finding.of(
                     name(),
                     figures.with("tags", instanceByTag.size()).with("tagsMissingAfterwards", missing),
-                    "it is a member again and holds as much as it owns; all is found through every node",
+                    "the node rejoins and stores as many entries as it owns; every node finds everything",
                     caughtUp && missing == 0);
         }
     }
 
-    /** How many of the entries are a node's where all are members. */
+    /** The number of entries that a node owns when all nodes are members. */
     private static long owned(ProcessCluster cluster, ProcessNode owner, List<String> entries) {
         List<RingMember> members = cluster.nodes().stream()
                 .map(node -> new RingMember(node.id(), Optional.empty(), RingMember.WEIGHT_DEFAULT))
@@ -136,7 +138,7 @@ final class StuckScenario implements Scenario {
                 .count();
     }
 
-    /** The entries that a node holds; none where it doesn't say. */
+    /** The number of entries that a node stores; 0 if the call fails. */
     private static long held(RegistryClient client) {
         try {
             return client.status().tags();

@@ -7,21 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Nodes of an earlier build are replaced by nodes of this one while services and callers go on, and one goes back for a
- * while.
- */
+/** Performs a rolling upgrade from an earlier build under load, then rolls one node back and forward again. */
 final class UpgradeScenario implements Scenario {
 
     private static final int NODES = 3;
 
-    /** Fewer than there are nodes, so that nodes of both builds have to ask each other. */
+    /** Fewer replicas than nodes, so that the two versions must query each other. */
     private static final int REPLICAS = 2;
 
     private static final int INSTANCES = 50;
     private static final int TAGS_EACH = 20;
 
-    /** How long two builds go on together: nodes compare what they hold meanwhile. */
+    /** How long each mix of versions runs, so that anti-entropy takes place between them. */
     private static final Duration TOGETHER = Duration.ofSeconds(20);
 
     private static final Duration QUICK_TOGETHER = Duration.ofSeconds(2);
@@ -41,7 +38,7 @@ final class UpgradeScenario implements Scenario {
     public List<Finding> run(ChaosRun run) {
         Optional<NodeStarter> earlier = run.earlier();
         if (earlier.isEmpty()) {
-            return List.of(Finding.skipped(name(), "no other distribution is named (--from)"));
+            return List.of(Finding.skipped(name(), "needs an earlier distribution; pass --from"));
         }
         try (ProcessCluster cluster = run.cluster(earlier.get(), name(), run.nodesOr(NODES), REPLICAS);
                 RegistryClient services = cluster.client();

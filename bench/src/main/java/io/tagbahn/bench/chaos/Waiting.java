@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waiting for what other processes do. */
+/** Polling and sleeping for scenarios. */
 final class Waiting {
 
     private static final Duration POLL = Duration.ofMillis(5);
 
     private Waiting() {}
 
-    /** Whether the condition has come to hold in time. */
+    /** Returns whether the condition became true in time. */
     static boolean until(BooleanSupplier condition, Duration longest) {
         long endNanos = System.nanoTime() + longest.toNanos();
         while (!condition.getAsBoolean()) {
@@ -24,10 +24,10 @@ final class Waiting {
         return true;
     }
 
-    /** Waits for what has to come true for the scenario to make sense. */
+    /** Waits for a condition and fails the scenario on timeout. */
     static void orFail(String what, BooleanSupplier condition, Duration longest) {
         if (!until(condition, longest)) {
-            throw new ScenarioFailure(what + " has not come true within " + longest.toMillis() + " ms");
+            throw new ScenarioFailure("timed out after " + longest.toMillis() + " ms waiting for " + what);
         }
     }
 
@@ -42,8 +42,8 @@ final class Waiting {
     }
 
     /**
-     * What an interruption becomes: it ends the scenario. The thread is not interrupted any more, as what comes is
-     * cleaning up, which has to wait as well.
+     * The failure that ends an interrupted scenario. The interrupt flag stays cleared, because the cleanup that follows
+     * has to block too.
      */
     static ScenarioFailure interrupted() {
         return new ScenarioFailure("interrupted");

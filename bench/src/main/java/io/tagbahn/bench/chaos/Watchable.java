@@ -3,11 +3,11 @@ package io.tagbahn.bench.chaos;
 
 import io.tagbahn.client.RegistryClient;
 
-/** A node that can be asked what it sees. */
+/** A node whose member list can be polled. */
 interface Watchable {
 
     String id();
 
-    /** A client that knows this node only and repeats nothing. */
+    /** Creates a client that uses only this node and does not retry. */
     RegistryClient client();
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How reliable a cluster is: nodes in processes of their own are killed, frozen, starved and parted, and looked at. */
+/** Fault-injection scenarios: node processes are killed, frozen, starved of CPU and partitioned. */
 @NullMarked
 package io.tagbahn.bench.chaos;
 

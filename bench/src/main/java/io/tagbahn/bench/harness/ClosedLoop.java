@@ -13,11 +13,10 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * A load that keeps a fixed number of calls in flight on each of several connections: whatever comes back is followed
- * by the next call.
+ * Closed-loop load: keeps a fixed number of calls in flight on each connection and sends a new call whenever one
+ * completes.
  *
- * <p>Such a load waits for a server that pauses, so its latencies say nothing of calls that would have come in the
- * meantime: use it for capacity.
+ * <p>The load stalls when the server pauses (coordinated omission), so use it to measure capacity, not latency.
  */
 public final class ClosedLoop {
 
@@ -29,8 +28,8 @@ public final class ClosedLoop {
     private final IntFunction<Supplier<? extends CompletionStage<?>>> calls;
 
     /**
-     * @param inFlight calls in flight on each connection
-     * @param calls by number of the connection, from 0: what makes the next call on it
+     * @param inFlight calls in flight per connection
+     * @param calls returns the source of calls for a connection, numbered from 0
      */
     public ClosedLoop(
             int connections,
@@ -38,7 +37,8 @@ public final class ClosedLoop {
             LongSupplier nanoTicker,
             IntFunction<Supplier<? extends CompletionStage<?>>> calls) {
         if (connections < 1 || inFlight < 1) {
-            throw new IllegalArgumentException("connections " + connections + ", inFlight " + inFlight);
+            throw new IllegalArgumentException(
+                    "connections and inFlight must be at least 1, got " + connections + " and " + inFlight);
         }
         this.connections = connections;
         this.inFlight = inFlight;
@@ -46,7 +46,7 @@ public final class ClosedLoop {
         this.calls = calls;
     }
 
-    /** Runs for a while; the calls that are in flight at its end are waited for and not counted. */
+    /** Runs for the given duration. Calls still in flight at the end are awaited but not counted. */
     public LoopOutcome run(Duration duration) throws InterruptedException {
         long startNanos = nanoTicker.getAsLong();
         long endNanos = startNanos + duration.toNanos();
@@ -67,7 +67,7 @@ public final class ClosedLoop {
         return new LoopOutcome(count, failures.sum(), count / (duration.toNanos() / 1e9), all);
     }
 
-    /** One call after the other; whoever completes a call makes the next. */
+    /** A sequence of calls. The thread that completes a call sends the next. */
     private final class Lane {
 
         private final Supplier<? extends CompletionStage<?>> call;
@@ -77,7 +77,7 @@ public final class ClosedLoop {
         private final Histogram latencyNanos = new Histogram(LATENCY_NANOS_MAX, 2);
         private long sentNanos;
 
-        /** Calls that complete at once would nest one in the other: they are repeated in a loop instead. */
+        /** Lets {@link #next} loop on calls that complete synchronously, which would otherwise overflow the stack. */
         private boolean sending;
 
         private boolean completedMeanwhile;

@@ -3,14 +3,14 @@ package io.tagbahn.bench.harness;
 
 import java.util.List;
 
-/** What starts clusters of nodes, each in a process of its own, as people run them. */
+/** Starts clusters with one process per node, as in production. */
 @FunctionalInterface
 public interface ClusterStarter {
 
     /**
-     * Starts a cluster without data, and returns when all its nodes see each other and are ready.
+     * Starts an empty cluster and returns when all nodes are ready and see each other.
      *
-     * @param jvm further arguments of each node's JVM; {@code %FOLDER%} in them stands for the node's folder
+     * @param jvm additional JVM arguments for each node; {@code %FOLDER%} is replaced with the node's folder
      */
     RunningCluster start(int nodes, int replicas, List<String> jvm);
 }

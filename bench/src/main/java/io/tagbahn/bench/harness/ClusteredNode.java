@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The program of a node in a process of its own that tells more of itself than nodes tell anybody: says {@code ready
- * HOST:PORT}, answers each line that it reads, and ends with its input.
+ * Main class of a node process that reports its heap and counters. Prints {@code ready HOST:PORT}, responds to each
+ * command on standard input, and exits when the input closes.
  */
 public final class ClusteredNode {
 
-    /** Asks for the bytes of heap that are in use after a collection. */
+    /** Requests the heap in use after a garbage collection, in bytes. */
     public static final String HEAP = "heap";
 
-    /** Asks for all counters, as {@code name=count} with blanks between. */
+    /** Requests all counters, as space-separated {@code name=count} pairs. */
     public static final String COUNTERS = "counters";
 
-    /** Asks for the port of HTTP at the loopback; 0 where it is off. */
+    /** Requests the loopback HTTP port; 0 if HTTP is off. */
     public static final String HTTP = "http";
 
     private ClusteredNode() {}

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A cluster of {@linkplain ClusteredNode nodes in processes of their own} that tell their heap and what they count. */
+/** A cluster of {@linkplain ClusteredNode node processes} that report their heap and counters. */
 public final class CountingCluster implements RunningCluster {
 
     private static final long READY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
@@ -31,16 +31,16 @@ public final class CountingCluster implements RunningCluster {
     }
 
     /**
-     * Starts a cluster without data, and returns when all its nodes see each other and are ready.
+     * Starts an empty cluster and returns when all nodes are ready and see each other.
      *
-     * @param jvm arguments of each node's JVM
-     * @param folder for the nodes' data and logs
+     * @param jvm JVM arguments for each node
+     * @param folder holds the nodes' data and logs
      */
     public static CountingCluster start(int nodes, int replicas, List<String> jvm, Path folder) {
         return start(nodes, replicas, jvm, List.of(), folder);
     }
 
-    /** @param settings of each node besides, as {@code key=value} */
+    /** @param settings additional settings for each node, as {@code key=value} */
     public static CountingCluster start(int nodes, int replicas, List<String> jvm, List<String> settings, Path folder) {
         CountingCluster cluster = new CountingCluster(folder);
         try {
@@ -77,13 +77,13 @@ public final class CountingCluster implements RunningCluster {
         addresses.add(HostPort.parse(process.answer("ready")));
     }
 
-    /** Waits until a node is ready and sees so many. */
+    /** Waits until a node is ready and lists the given number of members. */
     static void awaitAll(HostPort address, int nodes) throws IOException {
         long endNanos = System.nanoTime() + READY_NANOS_MAX;
         try (RegistryClient client = RegistryClient.connect(address.toString())) {
             while (!isComplete(client, nodes)) {
                 if (System.nanoTime() - endNanos > 0) {
-                    throw new IOException("the nodes have not found each other within two minutes");
+                    throw new IOException("the nodes did not form a cluster within two minutes");
                 }
                 LockSupport.parkNanos(POLL_NANOS);
             }
@@ -107,13 +107,13 @@ public final class CountingCluster implements RunningCluster {
         return nodes;
     }
 
-    /** Bytes of a node's heap that are in use after a collection, which is made now. */
+    /** Runs a garbage collection on a node and returns its heap in use. */
     public long heapBytes(int node) throws IOException {
         processes.get(node).say(ClusteredNode.HEAP);
         return Long.parseLong(processes.get(node).answer());
     }
 
-    /** Memory of a node's process; 0 where the machine doesn't say. */
+    /** Resident memory of a node's process; 0 if the OS does not report it. */
     public long residentBytes(int node) throws IOException {
         return JavaProcess.residentBytes(processes.get(node).pid()).orElse(0);
     }
@@ -123,7 +123,7 @@ public final class CountingCluster implements RunningCluster {
         return processes.stream().map(process -> JavaProcess.cpu(process.pid())).toList();
     }
 
-    /** What all nodes together have counted since their start. */
+    /** The counters, summed over all nodes. */
     public Map<String, Long> counted() throws IOException {
         Map<String, Long> counted = new HashMap<>();
         for (JavaProcess process : processes) {

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
-/** DBpedia's ontology as measurements use it: the document, the terms that it declares, and tags made of them. */
+/** The DBpedia ontology, with generators of random tags and queries over its terms. */
 public final class Dbpedia {
 
     public static final String NAMESPACE = "http://dbpedia.org/ontology/";
@@ -48,15 +48,12 @@ public final class Dbpedia {
         return document.clone();
     }
 
-    /** The IRI of a class, any. */
+    /** Returns the IRI of a random class. */
     public String anyClass(RandomGenerator random) {
         return any(classes, random);
     }
 
-    /**
-     * A tag like those that services have: what a thing is, what a class has to do with a thing, or what two classes have
-     * to do with each other.
-     */
+    /** Returns a random tag: a type assertion, a class related to an individual, or a class related to a class. */
     public String anyTag(int instance, RandomGenerator random) {
         return switch (random.nextInt(4)) {
             case 0 -> "<http://example.org/thing" + random.nextInt(1_000_000) + "> a <" + anyClass(random) + ">";
@@ -66,7 +63,7 @@ public final class Dbpedia {
         };
     }
 
-    /** A question: for a concept, or for what a class has to do with anything. */
+    /** Returns a random query: a concept, or a statement with a wildcard object. */
     public String anyPattern(RandomGenerator random) {
         return random.nextBoolean()
                 ? anyClass(random)
@@ -77,7 +74,7 @@ public final class Dbpedia {
         return terms.get(random.nextInt(terms.size()));
     }
 
-    /** Terms of a type in the document, which names each at the beginning of a line. */
+    /** Finds the terms of a type. Relies on each declaration starting a line. */
     private List<String> declared(String type) {
         List<String> found = new ArrayList<>();
         String text = new String(document, StandardCharsets.UTF_8);

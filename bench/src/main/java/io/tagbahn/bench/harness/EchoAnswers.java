@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 
 /**
- * Methods that read the same bytes and answer the same bytes as a node's, through the same code, and do nothing: the
- * floor under a node's times. Each answers what it was {@linkplain WireCall#priming primed} with.
+ * An echo service with a node's methods, codec and message sizes, but no logic: the baseline for a node's latency. Each
+ * method returns the response it was {@linkplain WireCall#priming primed} with.
  */
 public final class EchoAnswers {
 
-    /** Begins the name of the method that tells another one what to answer; its argument is the answer. */
+    /** Prefix of the method that sets another method's response. Its argument is that response. */
     public static final String PRIME = "prime:";
 
     private EchoAnswers() {}
@@ -39,7 +39,7 @@ public final class EchoAnswers {
         });
     }
 
-    /** What a method answers now. */
+    /** A method's current response. */
     private static final class Answer<R> {
 
         private volatile R present;

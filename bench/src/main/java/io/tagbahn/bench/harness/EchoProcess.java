@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** A server of {@link EchoAnswers} in a process of its own, as a node is. */
+/** Runs {@link EchoAnswers} in a separate process, like a node. */
 public final class EchoProcess implements AutoCloseable {
 
     private final JavaProcess process;
@@ -45,16 +45,16 @@ public final class EchoProcess implements AutoCloseable {
         process.close();
     }
 
-    /** The other process. */
+    /** Entry point of the child process. */
     public static void main(String[] args) throws IOException {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        int threads = Math.min(Runtime.getRuntime().availableProcessors(), 16); // as many as a node takes
+        int threads = Math.min(Runtime.getRuntime().availableProcessors(), 16); // same as a node's default
         try (EventLoops loops = EventLoops.start("echo", threads, System::nanoTime);
                 RpcServer echo = RpcServer.start(loops, anyPort, EchoAnswers.service(), RpcLimits.defaults());
                 BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             System.out.println("ready " + echo.address().getPort());
             while (input.readLine() != null) {
-                // nothing is said but the end
+                // run until standard input closes
             }
         }
     }

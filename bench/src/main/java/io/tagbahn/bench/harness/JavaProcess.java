@@ -14,12 +14,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program of this class path in a JVM of its own, spoken to in lines. It ends when its input does, so also when this
- * process dies.
+ * A child JVM with this class path, controlled by lines on standard input and output. The child exits when its input
+ * closes, including when this process dies.
  */
 public final class JavaProcess implements AutoCloseable {
 
-    /** As the launcher starts nodes: what is compared with a node must not run on less. */
+    /** The launcher's JVM flags. A baseline must run with the same flags as the node it is compared with. */
     public static final List<String> AS_A_NODE = asANode();
 
     private static final int STOP_SECONDS_MAX = 20;
@@ -72,7 +72,7 @@ public final class JavaProcess implements AutoCloseable {
         return start(jvmArguments, main, arguments, ProcessBuilder.Redirect.INHERIT);
     }
 
-    /** @param log where what it says of errors goes, and what it logs */
+    /** @param log receives the child's standard error */
     public static JavaProcess start(
             List<String> jvmArguments, Class<?> main, List<String> arguments, ProcessBuilder.Redirect log)
             throws IOException {
@@ -91,20 +91,20 @@ public final class JavaProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** The next line that it says. */
+    /** Reads the next line of the child's output. */
     public String answer() throws IOException {
         String line = answers.readLine();
         if (line == null) {
-            throw new IOException(name + " ended: " + process);
+            throw new IOException(name + " exited: " + process);
         }
         return line;
     }
 
-    /** What follows the given word on the next line that it says. */
+    /** Reads the next line, checks its first word, and returns the rest. */
     public String answer(String start) throws IOException {
         String line = answer();
         if (!line.startsWith(start + " ")) {
-            throw new IOException(name + " said '" + line + "' instead of '" + start + " ...'");
+            throw new IOException("expected '" + start + " ...' from " + name + ", got '" + line + "'");
         }
         return line.substring(start.length() + 1);
     }
@@ -116,7 +116,7 @@ public final class JavaProcess implements AutoCloseable {
         input.flush();
     }
 
-    /** Memory that a process of this machine takes; absent where the machine doesn't say. */
+    /** Resident memory of a local process; empty if the OS does not report it. */
     public static OptionalLong residentBytes(long pid) throws IOException {
         Path status = Path.of("/proc", Long.toString(pid), "status");
         if (!Files.exists(status)) {
@@ -128,14 +128,14 @@ public final class JavaProcess implements AutoCloseable {
                 .findFirst();
     }
 
-    /** CPU time that a process of this machine has used; zero where it is gone or the machine doesn't say. */
+    /** CPU time of a local process; zero if it has exited or the OS does not report it. */
     public static Duration cpu(long pid) {
         return ProcessHandle.of(pid)
                 .flatMap(handle -> handle.info().totalCpuDuration())
                 .orElse(Duration.ZERO);
     }
 
-    /** Ends it at once, and waits until it is gone. */
+    /** Kills the child and waits for it to exit. */
     public void kill() {
         process.destroyForcibly().onExit().join();
     }

@@ -5,17 +5,17 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run under load came to.
+ * The result of a load run.
  *
- * @param failures calls that completed exceptionally, which are not among the calls
- * @param latencyNanos of every call
+ * @param failures calls that completed exceptionally; not included in {@code calls}
+ * @param latencyNanos latencies of the successful calls
  */
 public record LoopOutcome(long calls, long failures, double callsPerSecond, Histogram latencyNanos) {
 
-    /** A longer one counts as this. */
+    /** Longer latencies are recorded as this value. */
     public static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** One line for people. */
+    /** A one-line, human-readable summary. */
     public String summary() {
         return String.format(
                 "%,.0f calls/s, %d failures, p50 %.0f µs, p99 %.0f µs, p99.9 %.0f µs",

@@ -14,20 +14,20 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * A load at a given rate, whatever becomes of the calls. Latencies count from when a call was due, not from when it
- * could be sent: a server that pauses has the calls that came meanwhile in its figures.
+ * Open-loop load: sends calls at a fixed rate, regardless of responses. Latency is measured from the time a call was
+ * due, which avoids coordinated omission.
  */
 public final class OpenLoop {
 
-    /** How long the pacing thread sleeps at least: shorter sleeps cost more than they are exact. */
+    /** Minimum sleep of the pacing thread. Shorter sleeps cost CPU without improving precision. */
     private static final long SLEEP_NANOS_MIN = 50_000;
 
-    /** A load that has fallen behind lets its sender do other things in between, such as reading the answers. */
+    /** Limits a catch-up batch, so that the sender can read responses in between. */
     private static final int CALLS_AT_ONCE_MAX = 1_024;
 
     /**
-     * Above this rate calls are made once a tick, and their wait for it counts as latency. A packet for each takes so
-     * much of both sides that on a small machine the queue for its processors would be what is measured.
+     * Above this rate, calls are batched per tick and the wait counts as latency. One packet per call costs so much CPU
+     * that a small machine would measure its run queue.
      */
     private static final double ONE_BY_ONE_PER_SECOND_MAX = 20_000;
 
@@ -37,24 +37,25 @@ public final class OpenLoop {
     private final LongSupplier nanoTicker;
     private final Supplier<? extends CompletionStage<?>> call;
 
-    /** @param call makes the next one; called by one thread at a time */
+    /** @param call sends the next call; invoked by one thread at a time */
     public OpenLoop(double ratePerSecond, LongSupplier nanoTicker, Supplier<? extends CompletionStage<?>> call) {
         if (!(ratePerSecond > 0)) {
-            throw new IllegalArgumentException("ratePerSecond " + ratePerSecond);
+            throw new IllegalArgumentException("ratePerSecond must be positive, got " + ratePerSecond);
         }
         this.ratePerSecond = ratePerSecond;
         this.nanoTicker = nanoTicker;
         this.call = call;
     }
 
-    /** Runs for a while, and until the last call has been answered. */
+    /** Runs for the given duration and waits for the last response. */
     public LoopOutcome run(Duration duration) throws InterruptedException {
         return run(duration, Runnable::run);
     }
 
     /**
-     * The same, with the calls that are due made together by a sender. On the event loop of their connections they go
-     * out in one write each, where a thread of its own would wake that loop call by call, and take its processor.
+     * Like {@link #run(Duration)}, but sends each batch of due calls on an executor. On the connections' event loop, a
+     * batch becomes one write per connection; a separate thread would wake the loop for every call and compete with it
+     * for CPU.
      */
     public LoopOutcome run(Duration duration, Executor sender) throws InterruptedException {
         Run run = new Run(Math.max(1, Math.toIntExact((long) (ratePerSecond * duration.toNanos() / 1e9))));

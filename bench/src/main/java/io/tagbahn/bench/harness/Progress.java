@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.harness;
 
-/** Who is told how far a measurement has come. */
+/** Receives a benchmark's progress. */
 @FunctionalInterface
 public interface Progress {
 
     /**
-     * Tells it.
+     * Reports progress.
      *
-     * @param share that is done, by the time that it takes; 0 to 1
-     * @param now what is going on
+     * @param share fraction of the expected run time that is done, 0 to 1
+     * @param now the current step
      */
     void at(double share, String now);
 }

@@ -23,24 +23,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Bytes there and back over Netty without any protocol: what a call can't be faster than. */
+/** A Netty byte echo without a protocol: the upper bound on call throughput. */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RawEcho {
 
     private RawEcho() {}
 
     /**
-     * What a run came to.
+     * The result of a run.
      *
-     * @param messagesPerSecond there and back
-     * @param cpuMicrosPerMessage of the event loops, of both sides
+     * @param messagesPerSecond round trips per second
+     * @param cpuMicrosPerMessage event-loop CPU time of client and server together
      */
     public record Outcome(double messagesPerSecond, double cpuMicrosPerMessage) {}
 
     /**
-     * Runs for a while.
+     * Runs for the given duration.
      *
-     * @param inFlight messages under way on each connection
+     * @param inFlight messages in flight per connection
      */
     public static Outcome run(int threads, int connections, int inFlight, int messageBytes, Duration duration)
             throws InterruptedException {
@@ -91,7 +91,7 @@ public final class RawEcho {
         };
     }
 
-    /** Sends back what comes in. */
+    /** Echoes incoming bytes. */
     private static class Back extends ChannelInboundHandlerAdapter {
 
         @Override
@@ -105,7 +105,7 @@ public final class RawEcho {
         }
     }
 
-    /** The same, counting. */
+    /** Echoes incoming bytes and counts them. */
     private static final class Forth extends Back {
 
         private final LongAdder bytesBack;

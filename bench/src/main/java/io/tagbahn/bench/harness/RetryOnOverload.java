@@ -14,10 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls that are made again where a node is too busy for them, as services do it through the client library: after as
- * long as the node says, and not all at the same moment.
- */
+/** Retries calls that a node sheds, like the client library: after the node's retry-after delay, with jitter. */
 public final class RetryOnOverload {
 
     private static final int ATTEMPTS_MAX = 50;
@@ -26,9 +23,9 @@ public final class RetryOnOverload {
     private RetryOnOverload() {}
 
     /**
-     * Makes a call until it is done, fails for good or has been made fifty times.
+     * Sends a call until it succeeds, fails permanently, or has been attempted 50 times.
      *
-     * @param again makes it once more; part of it may have been carried out
+     * @param again sends a retry; an earlier attempt may have been partly applied
      */
     public static <R> CompletableFuture<R> on(
             Supplier<CompletableFuture<R>> call, Supplier<CompletableFuture<R>> again) {

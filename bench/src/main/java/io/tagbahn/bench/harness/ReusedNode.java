@@ -11,21 +11,21 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The program of a process in which one node runs after another, each new and empty: what Java has compiled for the first
- * is there for the next.
- */
+/** Main class of a process that runs one fresh node after another, so that later nodes reuse the JIT-compiled code. */
 final class ReusedNode {
 
-    /** Between settings: folders may have blanks in their names. */
+    /** Separates settings. Folder names may contain spaces. */
     static final String SEPARATOR = "\t";
 
-    /** Ends the node there is, without a word to others; answers a line. */
+    /** Kills the current node without notifying its peers. The process echoes the command. */
     static final String END = "end";
 
     private ReusedNode() {}
 
-    /** Reads {@link #END}, or the settings of a node as {@code key=value} with tabs between, which answers its address. */
+    /**
+     * Reads commands: {@link #END}, or tab-separated {@code key=value} settings, which start a node and print its
+     * address.
+     */
     public static void main(String[] args) throws IOException {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             @Nullable Node node = null;

@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Clusters of nodes in processes of their own, one cluster after the other in the same processes.
+ * Starts successive clusters in the same node processes.
  *
- * <p>A JVM takes half a minute of work until it has compiled what a node does, and several on few processors take that
- * long each: a cluster in new ones measures compilers.
+ * <p>A JVM needs about 30 seconds of CPU to compile a node's hot paths. With several fresh JVMs on few cores, a
+ * benchmark would mostly measure the JIT compiler.
  */
 public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
 
-    /** For so long after nodes have joined, owners on earlier rings are written to as well; on one machine news are fast. */
+    /**
+     * How long after a join writes also go to the owners on earlier rings. Short, because gossip on one machine is
+     * fast.
+     */
     private static final Duration SETTLE = Duration.ofMillis(400);
 
     private final Path folder;
@@ -28,7 +31,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
     private final List<String> jvmArguments = new ArrayList<>(JavaProcess.AS_A_NODE);
     private int clusters;
 
-    /** @param folder for the nodes' data and logs */
+    /** @param folder holds the nodes' data and logs */
     public ReusedProcesses(Path folder) {
         this(folder, List.of());
     }
@@ -40,14 +43,14 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
     }
 
     /**
-     * Returns when the ring has settled, so that each entry has as many owners as were asked for.
+     * Returns when the ring has settled, so that each entry has exactly {@code replicas} owners.
      *
-     * @param jvm must be empty: the processes are there already
+     * @param jvm must be empty, because the processes are reused
      */
     @Override
     public RunningCluster start(int nodes, int replicas, List<String> jvm) {
         if (!jvm.isEmpty()) {
-            throw new IllegalArgumentException("arguments for processes that run already: " + jvm);
+            throw new IllegalArgumentException("cannot pass JVM arguments to reused processes: " + jvm);
         }
         Path own = folder.resolve("cluster-" + ++clusters);
         try {
@@ -124,7 +127,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
             try {
                 process.close();
             } catch (IOException e) {
-                process.kill(); // it has ended, or will now
+                process.kill(); // make sure that it exits
             }
         }
     }

@@ -5,7 +5,7 @@ import io.tagbahn.model.HostPort;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A cluster that runs until it is closed, without ceremony: its data is of no use afterwards. */
+/** A running cluster. Closing it kills the nodes, so their data must not be reused. */
 public interface RunningCluster extends AutoCloseable {
 
     List<RunningNode> nodes();
@@ -14,9 +14,9 @@ public interface RunningCluster extends AutoCloseable {
     void close();
 
     /**
-     * A node of it.
+     * A node of the cluster.
      *
-     * @param folder with its data and logs
+     * @param folder holds its data and logs
      */
     record RunningNode(HostPort address, long pid, Path folder) {}
 }

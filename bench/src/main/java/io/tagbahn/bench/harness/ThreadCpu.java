@@ -5,12 +5,12 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 
-/** CPU time by thread: what a call costs, also where other processes take most of the machine. */
+/** Measures CPU time per thread, which stays meaningful when other processes load the machine. */
 public final class ThreadCpu {
 
     private ThreadCpu() {}
 
-    /** CPU time that the live threads whose name begins like this have used. */
+    /** Total CPU time of the live threads whose name starts with a prefix. */
     public static long nanos(String namePrefix) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long nanos = 0;

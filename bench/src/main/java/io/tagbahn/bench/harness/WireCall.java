@@ -31,10 +31,9 @@ import org.apache.thrift.TFieldIdEnum;
 import org.apache.thrift.TSerializer;
 
 /**
- * A call as it goes over the wire, ready to be sent: to a node, or with the same bytes to an {@linkplain EchoAnswers
- * echo}.
+ * A Thrift call that can be sent unchanged to a node or to an {@linkplain EchoAnswers echo}.
  *
- * @param newResult makes the struct that the answer is read into
+ * @param newResult creates the struct that the response is read into
  */
 public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
         String method, TBase<?, ?> arguments, Supplier<R> newResult) {
@@ -42,7 +41,7 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final Duration LEASE = Duration.ofHours(1);
 
-    /** Sends it; errors that the method declares fail the future as well. */
+    /** Sends the call. Declared Thrift exceptions also fail the future. */
     public CompletableFuture<R> on(RpcClient client) {
         return client.call(method, arguments, newResult, DEADLINE)
                 .thenApply(WireCall::checked)
@@ -57,16 +56,16 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
         return result;
     }
 
-    /** How long arguments or a result are in the binary protocol. */
+    /** The size of an arguments or result struct in the binary protocol. */
     public static int bytes(TBase<?, ?> struct) {
         try {
             return new TSerializer().serialize(struct).length;
         } catch (TException e) {
-            throw new IllegalArgumentException("can't be written: " + struct.getClass(), e);
+            throw new IllegalArgumentException("cannot serialize " + struct.getClass(), e);
         }
     }
 
-    /** The same registration as a newer one; another call as it is. */
+    /** Returns this registration with a new generation, or this call unchanged if it is not a registration. */
     public WireCall<R, F> renewed(long generation) {
         if (arguments instanceof Discovery.advertise_args registration) {
             Discovery.advertise_args newer = registration.deepCopy();
@@ -76,12 +75,12 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
         return this;
     }
 
-    /** Tells an echo what to answer to this call from now on: what a node has answered. */
+    /** Returns a call that sets an echo's response to this method. */
     public WireCall<?, ?> priming(TBase<?, ?> answer) {
         return new WireCall<>(EchoAnswers.PRIME + method, answer, Discovery.deregister_result::new);
     }
 
-    /** A registration for an hour. */
+    /** A registration with a one-hour lease. */
     public static WireCall<?, ?> register(
             ServiceName name, HostPort address, List<Tag> tags, RegisterMode mode, long generation) {
         RegisterRequest request = new RegisterRequest(
@@ -92,7 +91,7 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
                 Discovery.advertise_result::new);
     }
 
-    /** Takes out whatever generation of an instance there is. */
+    /** Deregisters any generation of an instance. */
     public static WireCall<?, ?> deregister(ServiceName name, HostPort address) {
         return new WireCall<>(
                 "deregister",
@@ -104,7 +103,7 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
         return heartbeat(List.of(lease(name, address, generation)));
     }
 
-    /** Of several leases in one call. */
+    /** Renews several leases in one call. */
     public static WireCall<?, ?> heartbeat(List<LeaseRef> leases) {
         return new WireCall<>(
                 "heartbeat", new Discovery.heartbeat_args(new HeartbeatQuery(leases)), Discovery.heartbeat_result::new);

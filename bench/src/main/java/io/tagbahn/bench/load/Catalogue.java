@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a load finds registered: as many tags as asked for, a hundred to an instance, each instance a service of its own.
+ * The data registered before a load run: 100 tags per instance, and one service per instance.
  *
- * @param tags how many
- * @param generation of all registrations
+ * @param tags the total number of tags
+ * @param generation the generation of all registrations
  */
 public record Catalogue(int tags, long generation) {
 
@@ -24,7 +24,7 @@ public record Catalogue(int tags, long generation) {
 
     public Catalogue {
         if (tags < 1) {
-            throw new IllegalArgumentException("tags " + tags);
+            throw new IllegalArgumentException("tags must be at least 1, got " + tags);
         }
     }
 

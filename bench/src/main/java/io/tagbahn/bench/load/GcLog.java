@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a node's JVM has logged of its collections, as {@link #JVM_ARGUMENT} has it do. */
+/** Parses the GC log that {@link #JVM_ARGUMENT} enables. */
 final class GcLog {
 
-    /** For a node's JVM. */
+    /** The JVM argument that makes a node write the log. */
     static final String JVM_ARGUMENT = "-Xlog:gc:file=%FOLDER%/gc.log";
 
     private static final Pattern PAUSE =
@@ -25,9 +25,9 @@ final class GcLog {
     }
 
     /**
-     * Pauses.
+     * GC pause statistics.
      *
-     * @param heapBytes in use after the last one; 0 where there was none
+     * @param heapBytes heap in use after the last pause; 0 if there was none
      */
     record Pauses(int count, int full, double totalMillis, double longestMillis, long heapBytes) {
 
@@ -43,7 +43,7 @@ final class GcLog {
         }
     }
 
-    /** Those since this was last asked; the heap after the last one ever, where there were none since. */
+    /** Returns the pauses since the previous call. The heap size comes from the latest pause, even if it is older. */
     Pauses sinceLast() throws IOException {
         if (!Files.exists(file)) {
             return Pauses.NONE;

@@ -28,19 +28,19 @@ import java.util.function.Consumer;
 import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;
 
-/** Load on a cluster of its own, or on one that runs already: calls a second, latencies, and what they cost. */
+/** Measures throughput, latency and resource use of a new or an existing cluster. */
 public final class LoadBench implements AutoCloseable {
 
-    /** Rates of a sweep, as shares of what a closed loop moves. */
+    /** The rates of a sweep, as fractions of the closed-loop throughput. */
     private static final double[] SWEEP = {0.1, 0.25, 0.5, 0.6, 0.7, 0.8, 0.9, 1.0};
 
-    /** A long run is about the nodes; their floor is known sooner. */
+    /** The echo baseline stabilizes quickly, so it need not run as long as the nodes. */
     private static final Duration ECHO_LENGTH_MAX = Duration.ofSeconds(30);
 
-    /** The raw echo holds all that is in flight in memory, and is left out where that is more. */
+    /** The raw echo buffers everything in flight, and is skipped above this size. */
     private static final long RAW_BYTES_MAX = 256L << 20;
 
-    /** A rate that is kept may be missed by as much, for the calls under way at the end. */
+    /** Fraction of the offered rate that counts as sustained. Allows for calls in flight at the end. */
     private static final double KEPT_SHARE = 0.98;
 
     private final LoadPlan plan;
@@ -68,9 +68,9 @@ public final class LoadBench implements AutoCloseable {
     }
 
     /**
-     * Measures, which takes a while.
+     * Runs the benchmark.
      *
-     * @param generation of what is registered for it: milliseconds of the clock
+     * @param generation the generation of its registrations: the current time in milliseconds
      */
     public static List<LoadRow> run(LoadPlan plan, ClusterStarter starter, long generation, Consumer<String> progress) {
         try (EchoProcess echo = EchoProcess.start()) {
@@ -120,7 +120,7 @@ public final class LoadBench implements AutoCloseable {
                         new HostPort(
                                 HostPort.parse("127.0.0.1:1").host(),
                                 echo.address().getPort()),
-                        (plan.connections() + i) / plan.processes(), // the last ones take what is left over
+                        (plan.connections() + i) / plan.processes(), // the last processes get the remainder
                         mix,
                         plan.tagsPerCall(),
                         plan.zipfExponent(),
@@ -163,7 +163,7 @@ public final class LoadBench implements AutoCloseable {
         double capacity = run(new Stage.InFlight(onEcho, plan.warmUp(), plan.inFlight()), processes)
                 .callsPerSecond();
         if (capacity > 0 && (plan.sweep() || !plan.rates().isEmpty())) {
-            // Calls that come one by one take other paths, which are compiled only once they are taken.
+            // Unbatched calls take different code paths, which need their own warm-up.
             run(new Stage.AtRate(onEcho, plan.warmUp(), SWEEP[0] * capacity), processes);
         }
     }
@@ -188,7 +188,7 @@ public final class LoadBench implements AutoCloseable {
     private LoadRow row(Mix mix, List<LoadProcess> processes, Stage stage) throws IOException {
         progress.accept(mix + ": "
                 + (LoadPlan.rate(stage).isPresent()
-                        ? Math.round(LoadPlan.rate(stage).getAsDouble()) + " calls a second"
+                        ? Math.round(LoadPlan.rate(stage).getAsDouble()) + " calls per second"
                         : plan.connections() + " x " + plan.inFlight() + " calls in flight"));
         Duration cpuBefore = cpu();
         for (GcLog log : gcLogs) {

@@ -29,7 +29,7 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 import org.apache.thrift.TBase;
 
-/** A process that makes load: reads {@linkplain Stage stages} line by line, and answers each with what it came to. */
+/** A load generator process. Reads one {@linkplain Stage stage} per line and prints each result. */
 public final class LoadProcess implements AutoCloseable {
 
     private static final String READY = "ready ";
@@ -45,23 +45,23 @@ public final class LoadProcess implements AutoCloseable {
         this.answerBytes = answerBytes;
     }
 
-    /** Starts one, which has made each of its calls once when this returns. */
+    /** Starts a generator and waits until it has sent each of its operations once. */
     public static LoadProcess start(WorkerPlan plan) throws IOException {
         JavaProcess process = JavaProcess.start(JVM, LoadProcess.class, plan.arguments());
         String line = process.answer();
         if (!line.startsWith(READY)) {
             process.close();
-            throw new IOException("a process for load did not start: " + line);
+            throw new IOException("the load generator did not start: " + line);
         }
         return new LoadProcess(process, Integer.parseInt(line.substring(READY.length())));
     }
 
-    /** Of the longest answer to its calls. */
+    /** The size of the largest of those first responses. */
     int answerBytes() {
         return answerBytes;
     }
 
-    /** Has it begin, without waiting for its end. */
+    /** Starts a stage without waiting for it to finish. */
     public void begin(Stage stage, int processes) throws IOException {
         process.say(stage.line(processes));
     }
@@ -85,7 +85,7 @@ public final class LoadProcess implements AutoCloseable {
         process.close();
     }
 
-    /** The other process. */
+    /** Entry point of the child process. */
     public static void main(String[] args) throws Exception {
         WorkerPlan plan = WorkerPlan.of(args);
         List<RpcClient> clients = new ArrayList<>();
@@ -148,8 +148,8 @@ public final class LoadProcess implements AutoCloseable {
                 .run(stage.length());
     }
 
-    /** What is scheduled runs once the loop has read what there is; a plain task would go before the answers. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the task reports what fails by itself
+    /** A scheduled task runs after the loop has read pending responses; a plain task would run before. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task reports its own failures
     private static Executor afterPoll(EventLoops loops) {
         return task -> loops.group().schedule(task, 0, TimeUnit.NANOSECONDS);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** What was measured under load, for people, spreadsheets and browsers. */
+/** The report of the load benchmark. */
 public final class LoadReport implements Report {
 
     private static final double MIB = 1 << 20;
@@ -46,7 +46,7 @@ public final class LoadReport implements Report {
         this.rows = List.copyOf(rows);
     }
 
-    /** Rows of texts, the first one the head; {@code -} where there is no figure. */
+    /** The main table, header first. {@code -} marks a missing value. */
     @Override
     public List<List<String>> table() {
         List<List<String>> table = new ArrayList<>();
@@ -88,7 +88,7 @@ public final class LoadReport implements Report {
                 : row.inFlight() + " in flight";
     }
 
-    /** SVG documents by a name that is good for a file: latencies of each mix under each load. */
+    /** One latency plot per mix, by file name. */
     @Override
     public Map<String, String> plots() {
         Map<String, List<LoadRow>> byMix = new LinkedHashMap<>();
@@ -123,9 +123,8 @@ public final class LoadReport implements Report {
     public String html(String machine) {
         Page page = new Page("Load")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph(
-                        "Bars are latencies in microseconds; the black marks across them are those of an echo under the"
-                                + " same load. At a rate, they count from when a call was due.");
+                .paragraph("Bars show latency in microseconds. The black marks show an echo server under the same "
+                        + "load. At a fixed rate, latency is measured from the time a call was due.");
         plots().values().forEach(page::plot);
         return page.table(table()).end();
     }

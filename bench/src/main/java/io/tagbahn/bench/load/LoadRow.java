@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * What a load came to.
+ * The result of one load stage.
  *
- * @param ratePerSecond that was offered; absent in a closed loop
- * @param inFlight on each connection in a closed loop
- * @param outcome on the nodes
- * @param echo the same load on the echo
- * @param rawEchoPerSecond of Netty without a protocol, with as many bytes each way as the longest answer; of closed loops
- * @param nodes what it took of them; absent where they run elsewhere
- * @param knee whether it is the highest rate that was kept
+ * @param ratePerSecond the offered rate; empty in a closed loop
+ * @param inFlight calls in flight per connection in a closed loop
+ * @param outcome the result on the nodes
+ * @param echo the result of the same load on the echo
+ * @param rawEchoPerSecond throughput of plain Netty with messages as large as the largest response; closed loops only
+ * @param nodes the nodes' resource use; empty for an existing cluster
+ * @param knee whether this is the highest sustained rate
  */
 public record LoadRow(
         Mix mix,
@@ -29,12 +29,12 @@ public record LoadRow(
         boolean knee) {
 
     /**
-     * What a load took of all nodes together.
+     * Resource use, summed over all nodes.
      *
-     * @param heapBytes in use after the last collection
-     * @param residentBytes of the processes
-     * @param pauses of their collectors
-     * @param fullPauses those of whole heaps
+     * @param heapBytes heap in use after the last collection
+     * @param residentBytes resident memory of the processes
+     * @param pauses the number of GC pauses
+     * @param fullPauses the number of full collections
      */
     public record NodesUse(
             double cpuMicrosPerCall,
@@ -45,12 +45,12 @@ public record LoadRow(
             double pauseMillis,
             double pauseMillisMax) {}
 
-    /** A quantile of the calls' latencies; they count from when a call was due, in an open loop. */
+    /** A latency percentile. In an open loop, latency is measured from the time a call was due. */
     public double micros(double percentile) {
         return outcome.latencyNanos().getValueAtPercentile(percentile) / 1e3;
     }
 
-    /** The same of the echo, under the same load: what is the machine's and not the nodes'. */
+    /** The echo's latency percentile under the same load: the part due to the machine and transport. */
     public double echoMicros(double percentile) {
         return echo.latencyNanos().getValueAtPercentile(percentile) / 1e3;
     }

@@ -9,9 +9,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Operations with their shares: {@code tagDiscover=90,register=10}, or one name alone.
+ * A weighted mix of operations, such as {@code tagDiscover=90,register=10}, or a single operation.
  *
- * @param shares whole numbers of any sum
+ * @param shares integer weights with any sum
  */
 public record Mix(Map<Operation, Integer> shares) {
 
@@ -20,23 +20,24 @@ public record Mix(Map<Operation, Integer> shares) {
     public Mix {
         shares = Map.copyOf(shares);
         if (shares.isEmpty() || shares.values().stream().anyMatch(share -> share < 1 || share > SHARE_MAX)) {
-            throw new IllegalArgumentException("shares " + shares);
+            throw new IllegalArgumentException(
+                    "a mix needs at least one share, each between 1 and " + SHARE_MAX + ", got " + shares);
         }
     }
 
-    /** @throws IllegalArgumentException where the text is none */
+    /** @throws IllegalArgumentException if the text is not a valid mix */
     public static Mix parse(String text) {
         Map<Operation, Integer> shares = new EnumMap<>(Operation.class);
         for (String part : text.split(",", -1)) {
             String[] pair = part.strip().split("=", 2);
             Operation operation = Operation.named(pair[0])
-                    .orElseThrow(() -> new IllegalArgumentException("no operation '" + pair[0] + "'"));
+                    .orElseThrow(() -> new IllegalArgumentException("unknown operation '" + pair[0] + "'"));
             try {
                 if (shares.put(operation, pair.length == 1 ? 1 : Integer.parseInt(pair[1])) != null) {
-                    throw new IllegalArgumentException(pair[0] + " is there twice");
+                    throw new IllegalArgumentException("duplicate operation " + pair[0]);
                 }
             } catch (NumberFormatException e) {
-                throw new IllegalArgumentException("share '" + pair[1] + "' is no whole number", e);
+                throw new IllegalArgumentException("share must be an integer, got '" + pair[1] + "'", e);
             }
         }
         return new Mix(shares);
@@ -48,7 +49,7 @@ public record Mix(Map<Operation, Integer> shares) {
         return operations;
     }
 
-    /** Draws one. */
+    /** Picks a random operation by weight. */
     Operation next(RandomGenerator random) {
         int sum = shares.values().stream().mapToInt(Integer::intValue).sum();
         int drawn = random.nextInt(sum);
@@ -61,7 +62,7 @@ public record Mix(Map<Operation, Integer> shares) {
         throw new IllegalStateException("shares " + shares + " do not add up to " + sum);
     }
 
-    /** As it is read; the name alone where there is but one. */
+    /** The format that {@link #parse} reads; only the name if there is one operation. */
     @Override
     public String toString() {
         List<Operation> operations = operations();

@@ -4,17 +4,17 @@ package io.tagbahn.bench.load;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a load asks for. */
+/** An operation of the load benchmark. */
 public enum Operation {
-    /** The live instances under some tags. */
+    /** Looks up instances by tag. */
     TAG_DISCOVER("tagDiscover"),
-    /** The live instances of a service. */
+    /** Looks up a service's instances. */
     DISCOVER("discover"),
-    /** An instance under some tags; one that was there before is replaced. */
+    /** Registers or replaces a tagged instance. */
     REGISTER("register"),
-    /** The lease of an instance, renewed. */
+    /** Renews an instance's lease. */
     HEARTBEAT("heartbeat"),
-    /** The first page of all entries. */
+    /** Lists the first page of entries. */
     SERVICE_NAMES("serviceNames");
 
     private final String method;
@@ -23,7 +23,7 @@ public enum Operation {
         this.method = method;
     }
 
-    /** As the wire API calls it. */
+    /** The name used on the command line and in reports. */
     public String method() {
         return method;
     }

@@ -7,12 +7,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** How often each of several things is asked for, the first one most often where there is a difference. */
+/** A uniform or Zipf distribution over indexes. Index 0 is the most popular. */
 final class Popularity {
 
     private final int count;
 
-    /** Ends of the things' shares, up to 1; empty where all have the same. */
+    /** Cumulative probabilities; empty for a uniform distribution. */
     private final double[] ends;
 
     private Popularity(int count, double[] ends) {
@@ -21,13 +21,14 @@ final class Popularity {
     }
 
     /**
-     * Zipf's law: the n-th is asked for in proportion to 1 / n^exponent.
+     * Zipf's law: the n-th item has a probability proportional to 1 / n^exponent.
      *
-     * @param exponent 0 for all alike; about 1 for what people ask for
+     * @param exponent 0 for uniform; about 1 for typical traffic
      */
     static Popularity zipf(int count, double exponent) {
         if (count < 1 || !(exponent >= 0)) {
-            throw new IllegalArgumentException("count " + count + ", exponent " + exponent);
+            throw new IllegalArgumentException(
+                    "count must be at least 1 and exponent at least 0, got " + count + " and " + exponent);
         }
         if (exponent == 0) {
             return new Popularity(count, new double[0]);
@@ -44,7 +45,7 @@ final class Popularity {
         return new Popularity(count, ends);
     }
 
-    /** So many different ones, or all that there are; in the place of one that comes again stands the next that is free. */
+    /** Draws up to {@code wanted} distinct indexes. A duplicate is replaced by the next unused index. */
     List<Integer> distinct(int wanted, RandomGenerator random) {
         if (wanted == 1) {
             return List.of(next(random));

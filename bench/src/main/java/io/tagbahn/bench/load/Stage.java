@@ -3,21 +3,21 @@ package io.tagbahn.bench.load;
 
 import java.time.Duration;
 
-/** Some seconds of load. */
+/** One timed period of load. */
 public sealed interface Stage {
 
-    /** Whether it goes to the echo instead of the nodes. */
+    /** Whether the load goes to the echo instead of the nodes. */
     boolean onEcho();
 
     Duration length();
 
-    /** Calls at a rate, of all processes together. */
+    /** An open loop. The rate is the total across all processes. */
     record AtRate(boolean onEcho, Duration length, double perSecond) implements Stage {}
 
-    /** So many calls in flight on each connection. */
+    /** A closed loop. */
     record InFlight(boolean onEcho, Duration length, int perConnection) implements Stage {}
 
-    /** As one process is told: a line of text. */
+    /** Encodes one process's share of this stage as a line of text. */
     default String line(int processes) {
         String where = (onEcho() ? "echo " : "node ") + length().toMillis();
         if (this instanceof AtRate open) {
@@ -33,7 +33,7 @@ public sealed interface Stage {
         return switch (words[2]) {
             case "rate" -> new AtRate(onEcho, length, Double.parseDouble(words[3]));
             case "inFlight" -> new InFlight(onEcho, length, Integer.parseInt(words[3]));
-            default -> throw new IllegalArgumentException("line '" + line + "'");
+            default -> throw new IllegalArgumentException("invalid stage '" + line + "'");
         };
     }
 }

@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a process that makes load is told at its start.
+ * The arguments of a load generator process.
  *
- * @param number among those processes, from 0
- * @param nodes that its connections are spread over
- * @param echo where the same calls are answered without doing anything
- * @param zipfExponent of the tags' {@linkplain Popularity popularity}
+ * @param number its index, from 0
+ * @param nodes the nodes across which it spreads its connections
+ * @param echo the address of the echo server
+ * @param zipfExponent the skew of tag {@linkplain Popularity popularity}
  */
 public record WorkerPlan(
         int number,

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Draws the calls of one process's load. Used by one thread at a time. */
+/** Generates the random calls of one load generator. Thread-safe. */
 final class Workload {
 
-    /** Instances that a process registers over and over. */
+    /** The number of instances that a generator registers repeatedly. */
     private static final int OWN_INSTANCES = 1_000;
 
     private static final HostPort OWN_ADDRESS = HostPort.parse("10.250.0.1:8080");
@@ -53,7 +53,7 @@ final class Workload {
         return WireCall.register(own(own), OWN_ADDRESS, some, RegisterMode.REPLACE, generation);
     }
 
-    /** What this process has registered and nobody else would take out. */
+    /** The calls that remove this generator's registrations. */
     synchronized List<WireCall<?, ?>> deregistrations() {
         List<WireCall<?, ?>> calls = new ArrayList<>();
         for (int i = 0; i < OWN_INSTANCES; i++) {

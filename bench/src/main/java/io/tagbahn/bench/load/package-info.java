@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Load on a node or a cluster: in an open or a closed loop, from several processes, beside the same load on an echo. */
+/** Open-loop and closed-loop load from several processes, compared with the same load on an echo server. */
 @NullMarked
 package io.tagbahn.bench.load;
 

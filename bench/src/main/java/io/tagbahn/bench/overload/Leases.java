@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/** Short leases that are renewed one by one, three times in each lease, while others overload the nodes. */
+/** Renews short leases individually, three times per lease period, while other clients overload the nodes. */
 final class Leases implements AutoCloseable {
 
     private static final HostPort ADDRESS = HostPort.parse("10.251.0.1:8080");
@@ -46,7 +46,7 @@ final class Leases implements AutoCloseable {
         this.lease = lease;
     }
 
-    /** Registers them, and begins to renew them. */
+    /** Registers the instances and starts renewing their leases. */
     static Leases start(RpcClient client, int count, Duration lease, long generation) {
         Leases started = new Leases(client, lease);
         for (int from = 0; from < count; from += AT_ONCE) {
@@ -102,17 +102,17 @@ final class Leases implements AutoCloseable {
                 });
     }
 
-    /** Heartbeats so far. */
+    /** Heartbeats sent so far. */
     long beats() {
         return beats.sum();
     }
 
-    /** Those that had no good answer. */
+    /** Heartbeats that failed or timed out. */
     long failures() {
         return failures.sum();
     }
 
-    /** Leases that the nodes have let go of. */
+    /** Leases that expired on the nodes. */
     int lost() {
         return lost.size();
     }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.overload;
 
-/** How the callers behave whose calls fail. */
+/** The retry behaviour of the simulated callers. */
 public enum Manners {
-    /** They don't call again. */
+    /** Never retries. */
     QUIET,
-    /** They know nothing of the contract: they tell no deadline, and call again at once, three times. */
+    /** Ignores the overload contract: sends no deadline and retries immediately, up to three times. */
     NAIVE,
     /**
-     * They keep to the contract as the client library does: they tell their deadline, call again when and where they are
-     * told, within a budget, and keep back by themselves what would be refused anyway.
+     * Follows the overload contract like the client library: sends its deadline, honours retry-after, has a retry
+     * budget, and throttles itself.
      */
     OBEDIENT;
 

@@ -9,31 +9,33 @@ import java.util.stream.Collectors;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
-/** What became of calls that were offered; mutable while they are. */
+/** Counts the outcomes of offered calls. Mutable during a run. */
 final class Offered {
 
-    /** A slice of time in which calls are counted by when they were due. */
+    /** Width of the time buckets that group calls by due time. */
     static final long SLOT_MILLIS = 100;
 
-    /** Calls that were due, without those that were made again. */
+    /** Calls that were due, excluding retries. */
     long calls;
 
-    /** Requests that were sent. */
+    /** Requests sent, including retries. */
     long sent;
 
-    /** Answers that came while the caller waited. */
+    /** Successful responses within the deadline. */
     long good;
 
-    /** Those of them that came before the end of the first rate: what was worked off later is no goodput of it. */
+    /**
+     * Successful responses that arrived during the first rate. A backlog cleared later does not count as its goodput.
+     */
     long goodDuring;
 
     long refused;
     long timedOut;
 
-    /** Requests that could not be sent, as the connection took no more. */
+    /** Requests dropped because the send buffer or the table of open calls was full. */
     long unsent;
 
-    /** Calls that the caller kept back by itself. */
+    /** Calls rejected by client-side throttling. */
     long keptBack;
 
     /** Other errors. */
@@ -75,7 +77,7 @@ final class Offered {
         return goodInSlot[slot];
     }
 
-    /** As another process is told: a line of text. */
+    /** Encodes the counts as a line of text for the parent process. */
     String line() {
         ByteBuffer bytes = ByteBuffer.allocate(latencyNanos.getNeededByteBufferCapacity());
         int length = latencyNanos.encodeIntoCompressedByteBuffer(bytes);
@@ -119,7 +121,7 @@ final class Offered {
             offered.latencyNanos.add(Histogram.decodeFromCompressedByteBuffer(
                     ByteBuffer.wrap(Base64.getDecoder().decode(words[10])), 0));
         } catch (DataFormatException e) {
-            throw new IllegalArgumentException("line '" + line + "'", e);
+            throw new IllegalArgumentException("invalid result line '" + line + "'", e);
         }
         return offered;
     }

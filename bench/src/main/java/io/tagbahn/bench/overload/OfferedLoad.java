@@ -4,10 +4,10 @@ package io.tagbahn.bench.overload;
 import java.time.Duration;
 
 /**
- * What a process that makes load is told to do next.
+ * A command for the load generator.
  *
- * @param perSecond calls that are due; 0 where as many as possible are made, {@code inFlight} of each connection at a time
- * @param after for how long another rate follows at once
+ * @param perSecond the offered rate; 0 for a closed loop with {@code inFlight} calls per connection
+ * @param after the length of a second phase at {@code afterPerSecond}, which follows immediately
  */
 record OfferedLoad(
         Duration length, double perSecond, int inFlight, Duration after, double afterPerSecond, Manners manners) {

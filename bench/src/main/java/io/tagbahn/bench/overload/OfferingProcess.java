@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.thrift.TException;
 
-/** The process that makes the load: reads what to offer line by line, and answers each with what it came to. */
+/** The load generator process. Reads one {@link OfferedLoad} per line and prints each result. */
 final class OfferingProcess implements AutoCloseable {
 
     private static final List<String> JVM = List.of("-XX:+UseSerialGC", "-Xms128m", "-Xmn64m");
@@ -41,7 +41,7 @@ final class OfferingProcess implements AutoCloseable {
                         .toList());
         if (!process.answer().equals("ready")) {
             process.close();
-            throw new IOException("the process for load did not start");
+            throw new IOException("the load generator did not start");
         }
         return new OfferingProcess(process);
     }
@@ -63,7 +63,7 @@ final class OfferingProcess implements AutoCloseable {
         process.close();
     }
 
-    /** The other process. */
+    /** Entry point of the child process. */
     public static void main(String[] args) throws IOException, TException {
         List<InetSocketAddress> nodes = new ArrayList<>();
         for (String node : args[0].split(",", -1)) {

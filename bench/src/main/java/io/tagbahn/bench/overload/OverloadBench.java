@@ -17,22 +17,22 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A cluster that is offered up to many times what it can answer, with the contract and without it.
+ * Offers a cluster many times its capacity, with and without the overload contract.
  *
- * <p>What a virtual machine gets done changes by half from second to second, and goodput is to be told within a few
- * percent. So a twin of the cluster answers a closed loop on the same processor all the while, and tells what could
- * have been answered in those very seconds. Time that the cluster leaves unused goes to the twin, and counts against
- * it twice.
+ * <p>A virtual machine's speed can vary by 50% from second to second, but goodput must be measured within a few
+ * percent. A twin cluster therefore serves a closed loop on the same core throughout, and shows the capacity during the
+ * same seconds. CPU time that the measured cluster leaves unused goes to the twin, so it counts against the cluster
+ * twice.
  */
 public final class OverloadBench {
 
     private static final int IN_FLIGHT = 16;
 
     private static final double AFTER = 0.5;
-    /** From so many times as much on, nodes never have time to spare. */
+    /** The load factor from which nodes are never idle. */
     private static final double SATURATED = 2;
 
-    /** A slot in which as many were answered counts as normal. */
+    /** A time bucket counts as recovered if this fraction of its calls succeeded. */
     private static final double NORMAL_SHARE = 0.99;
 
     private final OverloadPlan plan;
@@ -47,10 +47,10 @@ public final class OverloadBench {
     private long refusals;
 
     /**
-     * What closed loops on both clusters came to.
+     * The result of closed loops on both clusters.
      *
-     * @param perSecond answers of the one that is measured
-     * @param parity those for each of the twin's: two JVMs differ by up to a tenth, and stay that way
+     * @param perSecond throughput of the measured cluster
+     * @param parity its throughput divided by the twin's; two JVMs differ persistently by up to 10%
      */
     private record Level(double perSecond, double parity) {}
 
@@ -73,10 +73,10 @@ public final class OverloadBench {
     }
 
     /**
-     * Measures, which takes a while.
+     * Runs the benchmark.
      *
-     * @param folder for the nodes' data and logs
-     * @param generation of what is registered for it: milliseconds of the clock
+     * @param folder holds the nodes' data and logs
+     * @param generation the generation of its registrations: the current time in milliseconds
      */
     public static OverloadResults run(OverloadPlan plan, Path folder, long generation, Consumer<String> progress) {
         OverloadBench bench = new OverloadBench(plan, folder, generation, progress);
@@ -90,8 +90,7 @@ public final class OverloadBench {
     }
 
     private void measure(boolean enforced, List<Manners> all) throws IOException {
-        progress.accept(
-                "starting " + plan.nodes() + " nodes that refuse " + (enforced ? "what is too much" : "nothing"));
+        progress.accept("starting " + plan.nodes() + " nodes with load shedding " + (enforced ? "on" : "off"));
         try (EventLoops loops = EventLoops.start("overload", 1, System::nanoTime);
                 Rig measured = Rig.around(cluster(enforced, "measured"), plan, loops, generation);
                 Rig twin = Rig.around(cluster(enforced, "twin"), plan, loops, generation);
@@ -107,7 +106,7 @@ public final class OverloadBench {
             answerMicros = cpu(measured.cluster()).minus(before).toNanos()
                     / 1e3
                     / (level.perSecond() * seconds(levelLength()));
-            progress.accept(Math.round(level.perSecond()) + " calls a second can be sustained beside the twin");
+            progress.accept("capacity beside the twin cluster: " + Math.round(level.perSecond()) + " calls per second");
             for (Manners manners : all) {
                 rounds(enforced, manners, twins, leases);
             }
@@ -139,7 +138,7 @@ public final class OverloadBench {
         OfferedLoad closed = OfferedLoad.closed(plan.warmUp(), IN_FLIGHT);
         long good = twins.offer(closed, closed).measured().good;
         if (enforced) {
-            // What was compiled for answers alone is compiled anew once there are refusals.
+            // The first shed requests make the JIT recompile code that had only seen successes.
             double rate = 4.0 * Math.max(1, good) / seconds(plan.warmUp());
             OfferedLoad open = OfferedLoad.open(plan.warmUp(), rate, Duration.ZERO, 1, Manners.QUIET);
             twins.offer(open, open);
@@ -176,7 +175,7 @@ public final class OverloadBench {
             throws IOException {
         Level before = level;
         double rate = times * before.perSecond();
-        progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times as much");
+        progress.accept((enforced ? "enforced, " : "off, ") + manners + " callers, " + times + " times capacity");
         long beats = leases.beats();
         long beatFailures = leases.failures();
         int lost = leases.lost();
@@ -187,7 +186,7 @@ public final class OverloadBench {
         List<Double> nodeMicros =
                 cpuMicros(cpuBefore, twins.measured().cluster().cpu());
         double cpuMicros = nodeMicros.stream().mapToDouble(each -> each).sum();
-        if (enforced) { // nodes that refuse nothing don't recover to tell it
+        if (enforced) { // without load shedding, nodes do not recover in time for a new baseline
             level = level(twins);
         }
         double possible = both.twin().goodDuring * (before.parity() + level.parity()) / 2;
@@ -220,10 +219,10 @@ public final class OverloadBench {
                 back(offered, slots));
     }
 
-    /** From the end of the load to the first slot from which on all calls were answered. */
+    /** The recovery time: from the end of the overload to the bucket from which all buckets count as recovered. */
     private static OptionalDouble back(Offered offered, int from) {
         int slot = offered.slots() - 1;
-        // The last one holds what was due at the very end, and little of it.
+        // Skip the last bucket, which holds only a few calls.
         while (slot > from && offered.goodIn(slot - 1) >= NORMAL_SHARE * offered.dueIn(slot - 1)) {
             slot--;
         }
@@ -232,7 +231,7 @@ public final class OverloadBench {
                 : OptionalDouble.of((double) (slot - from) * Offered.SLOT_MILLIS);
     }
 
-    /** What a refusal costs: all answers that saturated nodes fell short by are put down to refusals. */
+    /** The CPU cost of shedding a request, attributing all goodput lost by saturated nodes to shedding. */
     private double refusalMicros() {
         return answerMicros * Math.max(0, answersLost) / Math.max(1, refusals);
     }

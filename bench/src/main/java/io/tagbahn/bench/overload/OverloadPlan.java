@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is measured.
+ * Parameters of the overload benchmark.
  *
- * @param nodes of the cluster
- * @param replicas of each entry; at most as many as nodes
- * @param hotReadsPerSecond of one entry from which on a node asks all its owners in turn; 0: never
- * @param skew how much more some tags are asked for than others: the n-th in proportion to 1 / n^skew; 0: all alike
- * @param times of what can be sustained that are offered
- * @param peersPerTag live instances under each tag that is asked for: what an answer weighs
- * @param leases that are renewed throughout
- * @param deadline of each call
- * @param length of each load
- * @param after how long half of what can be sustained is offered after each
- * @param rounds how often each load is offered where all keep to the contract
+ * @param nodes the cluster size
+ * @param replicas owners per entry; at most {@code nodes}
+ * @param hotReadsPerSecond the read rate of an entry above which a node rotates among its owners; 0 disables this
+ * @param skew the n-th tag is requested in proportion to 1 / n^skew; 0 for uniform
+ * @param times offered loads, as multiples of capacity
+ * @param peersPerTag instances per requested tag, which sets the response size
+ * @param leases leases that are renewed throughout
+ * @param deadline the deadline of each call
+ * @param length the length of each load
+ * @param after how long half of the capacity is offered after each load
+ * @param rounds repetitions of each load when both nodes and callers follow the contract
  */
 public record OverloadPlan(
         int nodes,
@@ -44,20 +44,22 @@ public record OverloadPlan(
         within("replicas", replicas, 1, nodes);
         within("hot-reads", hotReadsPerSecond, 0, 1_000_000);
         if (!(skew >= 0 && skew <= 5)) {
-            throw new IllegalArgumentException("skew " + skew + " is not within 0..5");
+            throw new IllegalArgumentException("skew must be between 0 and 5, got " + skew);
         }
         within("peers-per-tag", peersPerTag, 1, 1_000);
         within("rounds", rounds, 1, 99);
         within("leases", leases, 1, 100_000);
         if (times.isEmpty() || times.stream().anyMatch(each -> !(each > 0 && each <= 100))) {
-            throw new IllegalArgumentException("times " + times + " are not all above 0 and at most 100");
+            throw new IllegalArgumentException(
+                    "times must be one or more values above 0 and at most 100, got " + times);
         }
         if (deadline.compareTo(Duration.ofMillis(10)) < 0 || deadline.compareTo(Duration.ofSeconds(10)) > 0) {
-            throw new IllegalArgumentException("deadline " + deadline.toMillis() + " ms is not within 10..10000 ms");
+            throw new IllegalArgumentException(
+                    "deadline must be between 10 and 10000 ms, got " + deadline.toMillis() + " ms");
         }
     }
 
-    /** As much as the figures of the documentation rest on. */
+    /** The full run, used for the figures in the documentation. */
     public static OverloadPlan full() {
         return new OverloadPlan(
                 1,
@@ -74,7 +76,7 @@ public record OverloadPlan(
                 3);
     }
 
-    /** Enough to see the shapes. */
+    /** A quick run that shows the trends. */
     public static OverloadPlan quick() {
         return new OverloadPlan(
                 1,
@@ -93,7 +95,7 @@ public record OverloadPlan(
 
     private static void within(String name, int value, int min, int max) {
         if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " " + value + " is not within " + min + ".." + max);
+            throw new IllegalArgumentException(name + " must be between " + min + " and " + max + ", got " + value);
         }
     }
 }

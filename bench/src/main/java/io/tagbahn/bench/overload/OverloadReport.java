@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** What was measured under overload, for people, spreadsheets and browsers. */
+/** The report of the overload benchmark. */
 public final class OverloadReport implements Report {
 
     private static final List<String> HEAD = List.of(
@@ -71,7 +71,7 @@ public final class OverloadReport implements Report {
         return table;
     }
 
-    /** Who keeps to it: {@code off} where nobody does, {@code server}, {@code both}. */
+    /** Who follows the overload contract: {@code off} (nobody), {@code server} or {@code both}. */
     public static String contract(OverloadRow row) {
         if (!row.enforced()) {
             return "off";
@@ -99,11 +99,9 @@ public final class OverloadReport implements Report {
     @Override
     public Map<String, String> plots() {
         Map<String, String> plots = new LinkedHashMap<>();
-        plots.put("goodput", plot("Good answers by offered load", "a second", OverloadRow::goodPerSecond));
-        plots.put("p99", plot("99th percentile of good answers by offered load", "ms", OverloadRow::p99Millis));
-        plots.put(
-                "amplification",
-                plot("Requests for each call by offered load", "requests", OverloadRow::amplification));
+        plots.put("goodput", plot("Goodput by offered load", "calls/s", OverloadRow::goodPerSecond));
+        plots.put("p99", plot("p99 latency of successful calls by offered load", "ms", OverloadRow::p99Millis));
+        plots.put("amplification", plot("Requests per call by offered load", "requests", OverloadRow::amplification));
         return plots;
     }
 
@@ -115,7 +113,7 @@ public final class OverloadReport implements Report {
         }
         return new LinePlot(
                         title,
-                        "times of what can be sustained",
+                        "offered load, as a multiple of capacity",
                         unit,
                         lines.entrySet().stream()
                                 .map(line -> new LinePlot.Line(line.getKey(), line.getValue()))
@@ -127,11 +125,10 @@ public final class OverloadReport implements Report {
     public String html(String machine) {
         Page page = new Page("Overload")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph(
-                        "A closed loop tells before each load, and on a twin during it, how many calls a second can be sustained; so many"
-                                + " times that were then offered, whatever became of them. Lines are"
-                                + " named after who keeps to the contract: nobody, the nodes, or nodes and callers. Naive callers"
-                                + " call again at once, three times.");
+                .paragraph("Capacity is measured with a closed loop before each load, and on a twin cluster during "
+                        + "it. A multiple of that capacity is then offered at a fixed rate. Lines are named after "
+                        + "who follows the overload contract: nobody (off), the nodes (server), or nodes and callers "
+                        + "(both). Naive callers retry immediately, up to three times.");
         plots().values().forEach(page::plot);
         page.table(table());
         moreTables().values().forEach(page::table);

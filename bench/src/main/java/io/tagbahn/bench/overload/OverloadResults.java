@@ -4,11 +4,11 @@ package io.tagbahn.bench.overload;
 import java.util.List;
 
 /**
- * What was measured.
+ * The results of the overload benchmark.
  *
- * @param answerMicros CPU time of an answer, where none is refused
- * @param refusalMicros CPU time of a refusal
- * @param pinned whether nodes and load had processors of their own
+ * @param answerMicros CPU time per response when nothing is shed
+ * @param refusalMicros CPU time per shed request
+ * @param pinned whether nodes and load generators ran on separate cores
  */
 public record OverloadResults(double answerMicros, double refusalMicros, boolean pinned, List<OverloadRow> rows) {
 
@@ -17,8 +17,8 @@ public record OverloadResults(double answerMicros, double refusalMicros, boolean
     }
 
     /**
-     * The best goodput under any load, a closed loop among them, where as many keep to the contract, as it would have been
-     * while this row was measured.
+     * The best goodput of any load (including the closed loop) in the same mode, scaled to the machine's speed during
+     * this row.
      */
     public double bestPerSecond(OverloadRow row) {
         return row.sustainedPerSecond()

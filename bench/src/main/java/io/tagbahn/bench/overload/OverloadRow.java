@@ -7,24 +7,24 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * What a load came to.
+ * The result of one offered load.
  *
- * @param enforced whether the nodes refuse calls
- * @param manners of the callers
- * @param times of what can be sustained that were offered
- * @param sustainedPerSecond calls that a closed loop would have got answered meanwhile, by the twin
+ * @param enforced whether the nodes shed load
+ * @param manners the callers' retry behaviour
+ * @param times the offered load as a multiple of capacity
+ * @param sustainedPerSecond capacity during the run, estimated from the twin
  * @param offeredPerSecond calls that were due
- * @param goodPerSecond answered while the caller waited
- * @param refusedPerSecond requests that the nodes have refused
- * @param timedOutPerSecond requests without an answer in time
- * @param keptBackPerSecond calls that the callers kept back by themselves
- * @param amplification requests for each call that was not kept back
- * @param p50Millis of the good answers, from when the call was due
- * @param cpuMicrosPerGood CPU time of the nodes for each good answer, with all that they did besides
- * @param nodeCpuSeconds CPU time of each node during the load and what follows it
- * @param beatsFailed heartbeats without a good answer, of a hundred
- * @param leasesLost instances that the nodes let go of though somebody renewed them
- * @param backMillis until all calls were answered again after the end of the load; absent where that did not come
+ * @param goodPerSecond calls that succeeded within the deadline
+ * @param refusedPerSecond requests that the nodes shed
+ * @param timedOutPerSecond requests that timed out
+ * @param keptBackPerSecond calls rejected by client-side throttling
+ * @param amplification requests per call that was not throttled
+ * @param p50Millis median latency of successful calls, from their due time
+ * @param cpuMicrosPerGood the nodes' total CPU time per successful call
+ * @param nodeCpuSeconds each node's CPU time during the load and the recovery phase
+ * @param beatsFailed percentage of heartbeats that failed
+ * @param leasesLost leases that expired although heartbeats were sent
+ * @param backMillis recovery time after the load; empty if the cluster did not recover
  */
 public record OverloadRow(
         boolean enforced,
@@ -49,7 +49,7 @@ public record OverloadRow(
         nodeCpuSeconds = List.copyOf(nodeCpuSeconds);
     }
 
-    /** Rounds of one load as one row: means of the rates, and of what has a limit the worst. */
+    /** Merges rounds into one row: the mean of rates, and the worst of values that have a limit. */
     static OverloadRow together(List<OverloadRow> rounds) {
         OverloadRow first = rounds.get(0);
         return new OverloadRow(
@@ -84,7 +84,7 @@ public record OverloadRow(
         return rounds.stream().mapToDouble(figure).max().orElseThrow();
     }
 
-    /** How many times as much as all on average the node has worked that worked most. */
+    /** The busiest node's CPU time divided by the mean of all nodes. */
     public double busiest() {
         double mean =
                 nodeCpuSeconds.stream().mapToDouble(each -> each).average().orElse(0);

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Processors that processes are held to, by {@code taskset}, so that those that make load don't take from the others. */
+/** Pins processes to cores with {@code taskset}, so that load generators do not compete with the nodes. */
 final class Pinning {
 
-    /** As they were at first: a process that is held to some counts only those. */
+    /** Read before pinning, because a pinned process sees only its own cores. */
     static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     private static final int SECONDS_MAX = 10;
@@ -21,24 +21,24 @@ final class Pinning {
 
     private Pinning() {}
 
-    /** Whether this machine has at least two processors, and the means. */
+    /** Whether this machine has at least two cores and a working {@code taskset}. */
     static boolean isPossible() {
         return PROCESSORS > 1
                 && run(List.of(
                         "taskset", "-p", Long.toString(ProcessHandle.current().pid())));
     }
 
-    /** Holds all threads of a process to some processors, as in {@code 0} or {@code 1-3}. */
+    /** Pins all threads of a process to a list of cores, such as {@code 0} or {@code 1-3}. */
     static boolean hold(long pid, String processors) {
         return run(List.of("taskset", "-a", "-c", "-p", processors, Long.toString(pid)));
     }
 
-    /** Lets this process use all processors again, and with it those that it starts from now on. */
+    /** Unpins this process and any children it starts from now on. */
     static boolean release() {
         return hold(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1));
     }
 
-    /** Holds the compilers of a JVM to other processors than its other threads. */
+    /** Pins only the JIT compiler threads of a JVM. */
     static boolean holdCompilers(long pid, String processors) {
         return threads(pid).stream()
                 .filter(Pinning::isCompiler)
@@ -50,11 +50,11 @@ final class Pinning {
         try {
             return COMPILER.matcher(Files.readString(thread.resolve("comm"))).lookingAt();
         } catch (IOException e) {
-            return false; // it has just ended
+            return false; // the thread has exited
         }
     }
 
-    /** Has all threads of a process give way to those of others. */
+    /** Lowers the priority of all threads of a process. */
     static boolean giveWay(long pid) {
         List<String> command = new ArrayList<>(List.of("renice", "-n", "5", "-p"));
         threads(pid).forEach(thread -> command.add(thread.getFileName().toString()));
@@ -65,7 +65,7 @@ final class Pinning {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             return threads.toList();
         } catch (IOException e) {
-            return List.of(); // not this kind of system
+            return List.of(); // no /proc on this system
         }
     }
 
@@ -77,7 +77,7 @@ final class Pinning {
                     .start();
             return process.waitFor(SECONDS_MAX, TimeUnit.SECONDS) && process.exitValue() == 0;
         } catch (IOException e) {
-            return false; // no such program here
+            return false; // the command is not installed
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

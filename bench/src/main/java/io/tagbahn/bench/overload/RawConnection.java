@@ -8,7 +8,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** A connection that sends requests and looks at no more of the answers than whether they are good ones. */
+/** A minimal Thrift connection that decodes only whether a response is a success, a rejection or an error. */
 final class RawConnection implements AutoCloseable {
 
     private static final int OUT_BYTES = 1 << 18;
@@ -17,7 +17,7 @@ final class RawConnection implements AutoCloseable {
     private static final int OVERLOADED = 4;
     private static final byte REPLY = 2;
     private static final byte I64 = 10;
-    /** Behind the error's field: that of its signal, whole, and the type of the next. */
+    /** Offset of the retry-after field: after the exception's field header (3 bytes) and its signal field (7). */
     private static final int WAIT_AT = 3 + 7;
 
     private static final int ANSWER_BYTES_MIN = 3 * Integer.BYTES + Requests.METHOD.length() + Integer.BYTES + 3;
@@ -26,14 +26,14 @@ final class RawConnection implements AutoCloseable {
     private final ByteBuffer out = ByteBuffer.allocateDirect(OUT_BYTES);
     private final ByteBuffer in = ByteBuffer.allocateDirect(IN_BYTES);
 
-    /** Bytes of an answer that are of no interest and have not come yet. */
+    /** Bytes of the current response that remain to be discarded. */
     private int skip;
 
-    /** What is told of each answer. */
+    /** Receives the outcome of each response. */
     interface Answers {
         void good(int sequenceId);
 
-        /** @param waitMillis that the caller is told to wait; -1 where it should go elsewhere */
+        /** @param waitMillis the retry-after delay; -1 if the caller should try another node */
         void refused(int sequenceId, long waitMillis);
 
         void failed(int sequenceId);
@@ -62,11 +62,11 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Takes the answers that are there. */
+    /** Processes the responses that have arrived. */
     void read(Answers answers) throws IOException {
         int count = channel.read(in);
         if (count < 0) {
-            throw new EOFException("a node has closed the connection");
+            throw new EOFException("a node closed the connection");
         }
         in.flip();
         boolean more = true;

@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
 import org.apache.thrift.TException;
 
 /**
- * Load made by one thread that spends as little as it can on a call, so that it has room for many times what a node can
- * answer: requests are copied, answers hardly looked at. All calls are due at given times, whatever became of others.
+ * A single-threaded load generator that is cheap enough to offer many times a node's capacity: it copies pre-encoded
+ * requests and barely decodes responses. In an open loop, calls are due at fixed times regardless of responses.
  */
 final class RawLoad implements AutoCloseable, RawConnection.Answers {
 
@@ -37,7 +37,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
 
     private final long[] dueNanos = new long[CALLS_OPEN_MAX];
     private final int[] slotOf = new int[CALLS_OPEN_MAX];
-    /** Attempts that were made, 0 where the call is no longer open. */
+    /** Attempts so far; 0 if the call has completed. */
     private final byte[] attempts = new byte[CALLS_OPEN_MAX];
 
     private final PriorityQueue<Again> again = new PriorityQueue<>(Comparator.comparingLong(Again::atNanos));
@@ -53,9 +53,9 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
     private boolean closedLoopRuns;
 
     /**
-     * A call that will be made again.
+     * A scheduled retry.
      *
-     * @param dueNanos from when its deadline and its latency count
+     * @param dueNanos the start of its deadline and latency
      */
     private record Again(long atNanos, long dueNanos, int attempt, int slot) {}
 
@@ -82,7 +82,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
         }
     }
 
-    /** Makes a load, and waits for the last call's end. */
+    /** Runs a load and waits for its last call to complete. */
     Offered run(OfferedLoad asked) throws IOException {
         load = asked;
         budget = RetryBudget.standard(ticker);

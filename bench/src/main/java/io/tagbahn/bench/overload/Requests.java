@@ -15,18 +15,18 @@ import org.apache.thrift.protocol.TMessage;
 import org.apache.thrift.protocol.TMessageType;
 import org.apache.thrift.transport.TMemoryBuffer;
 
-/** Requests in frames, encoded once: only their sequence ids change from call to call. */
+/** Pre-encoded request frames. Only the sequence id changes between calls. */
 final class Requests {
 
     static final String METHOD = "tagDiscover";
 
-    /** Where the sequence id stands: behind the frame's length, the version, the name and its length. */
+    /** Offset of the sequence id: after the frame length, the version, the name's length and the name. */
     private static final int SEQUENCE_ID_AT = 3 * Integer.BYTES + METHOD.length();
 
     private final List<byte[]> frames = new ArrayList<>();
     private int next;
 
-    /** @param deadline that is told; none where it is zero */
+    /** @param deadline the deadline to send; zero for none */
     Requests(List<String> tags, Duration deadline) throws TException {
         for (String tag : tags) {
             TagDiscoveryQuery query = new TagDiscoveryQuery(List.of(tag));
@@ -43,7 +43,7 @@ final class Requests {
         }
     }
 
-    /** Puts the next one into a buffer; false where that has no room. */
+    /** Writes the next request into a buffer, or returns false if it does not fit. */
     boolean put(ByteBuffer out, int sequenceId) {
         byte[] frame = frames.get(next++ % frames.size());
         if (out.remaining() < frame.length) {

@@ -22,14 +22,14 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** A cluster that holds what will be asked for, and the process that puts load on it. */
+/** A populated cluster and its load generator. */
 record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) implements AutoCloseable {
     private static final int AT_ONCE = 16;
 
-    /** Questions that are asked in turn where some tags are asked for more than others; odd, for all connections get all. */
+    /** Approximate length of the request cycle under skew. Odd, so that every connection sends every request. */
     private static final int ASKED_IN_TURN = 501;
 
-    /** Takes the cluster over, also where it fails. */
+    /** Takes ownership of the cluster, and closes it on failure. */
     static Rig around(CountingCluster cluster, OverloadPlan plan, EventLoops loops, long generation)
             throws IOException {
         List<HostPort> addresses =
@@ -49,17 +49,17 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
         }
     }
 
-    /** Holds the nodes to the first processor, and what makes load to the others. */
+    /** Pins the nodes to the first core and the load generators to the others. */
     void pin() {
         String others = "1-" + (Pinning.PROCESSORS - 1);
         cluster.nodes().forEach(node -> {
             Pinning.hold(node.pid(), "0");
-            // They take half of a processor for a minute whenever the load is of another kind.
+            // JIT compilation takes half a core for a minute whenever the kind of load changes.
             Pinning.holdCompilers(node.pid(), others);
         });
         Pinning.hold(offering.pid(), others);
         Pinning.hold(ProcessHandle.current().pid(), others);
-        // Otherwise the load would keep heartbeats from being sent, which is not the nodes' doing.
+        // Keep the generator from delaying this process's heartbeats, which would be blamed on the nodes.
         Pinning.giveWay(offering.pid());
     }
 
@@ -71,7 +71,7 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
         }
     }
 
-    /** What is asked for, one after the other and then from the beginning: each tag as often as its popularity says. */
+    /** The cycle of tags to request. Each tag appears in proportion to its popularity. */
     private static List<String> asked(OverloadPlan plan) {
         List<String> tags = tags();
         if (plan.skew() == 0) {

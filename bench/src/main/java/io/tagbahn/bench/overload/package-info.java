@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** More load than a cluster can answer, with the contract for it and without. */
+/** The overload benchmark: more load than a cluster can serve, with and without load shedding. */
 @NullMarked
 package io.tagbahn.bench.overload;
 

@@ -35,7 +35,8 @@ public record LinePlot(String title, String across, String unit, List<Line> line
     public LinePlot {
         lines = List.copyOf(lines);
         if (lines.size() > COLOURS.size()) {
-            throw new IllegalArgumentException(lines.size() + " lines");
+            throw new IllegalArgumentException(
+                    "a plot can have at most " + COLOURS.size() + " lines, got " + lines.size());
         }
     }
 

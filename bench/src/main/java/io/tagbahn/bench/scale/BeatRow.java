@@ -2,15 +2,15 @@
 package io.tagbahn.bench.scale;
 
 /**
- * What it takes to keep instances alive that are renewed every ten seconds.
+ * The cost of renewing every instance's lease every ten seconds.
  *
- * @param leasesPerCall 0 where there were no heartbeats: what the nodes take anyway
- * @param connections to each node
- * @param callsPerSecond to all nodes
- * @param cpuPercent of one core, of all nodes together
- * @param cpuPercentMost of one core, of the node that takes most
- * @param echoCpuPercent of one core, of as many echoes together that get the same calls; 0 without heartbeats
- * @param errors calls that failed
+ * @param leasesPerCall 0 for the idle baseline without heartbeats
+ * @param connections connections per node
+ * @param callsPerSecond total across all nodes
+ * @param cpuPercent total CPU of all nodes, in percent of one core
+ * @param cpuPercentMost CPU of the busiest node, in percent of one core
+ * @param echoCpuPercent total CPU of as many echo servers under the same calls; 0 without heartbeats
+ * @param errors failed calls
  */
 public record BeatRow(
         Setup setup,

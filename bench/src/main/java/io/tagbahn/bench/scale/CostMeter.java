@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * The taking of what calls cost on a cluster: first one at a time, for how long they take; then many at a time, for what
- * they take of the nodes, since clocks of CPU time are too coarse for single calls.
+ * Measures the cost of an operation: latency with sequential calls, then CPU with concurrent calls, because CPU clocks
+ * are too coarse for single calls.
  */
 final class CostMeter {
 
@@ -30,7 +30,7 @@ final class CostMeter {
     private final LongSupplier ticker;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** @param clients one of each node */
+    /** @param clients one per node */
     CostMeter(CountingCluster cluster, List<RpcClient> clients, Population population, LongSupplier ticker) {
         this.cluster = cluster;
         this.clients = clients;
@@ -38,7 +38,7 @@ final class CostMeter {
         this.ticker = ticker;
     }
 
-    /** What an operation costs; the instances of the setup are registered. */
+    /** Measures an operation. The setup's instances must already be registered. */
     CostRow measure(Setup setup, ScaleOperation operation, Duration warmUp, Duration length)
             throws IOException, InterruptedException {
         if (!warmUp.isZero()) {
@@ -50,7 +50,7 @@ final class CostMeter {
         LoopOutcome outcome = load(setup, operation, length);
         Duration spent = cpu().minus(cpuBefore);
         Map<String, Long> counted = cluster.counted();
-        // Those that the end of the time found under way cost as well, and are not among the calls.
+        // Calls in flight at the end used CPU but were not counted. On average they were half done.
         double calls = outcome.calls() + outcome.failures() + (double) inFlight() / 2;
         return new CostRow(
                 setup,
@@ -79,7 +79,7 @@ final class CostMeter {
         do {
             Supplier<CompletionStage<?>> call = call(setup, operation, clients.get(calls % clients.size()));
             long startNanos = ticker.getAsLong();
-            // One that fails has taken its time as well; the load counts failures.
+            // Record the latency of failed calls too. The concurrent phase counts the failures.
             call.get()
                     .toCompletableFuture()
                     .handle((answer, failure) -> failure)

@@ -2,14 +2,14 @@
 package io.tagbahn.bench.scale;
 
 /**
- * What a call costs.
+ * The cost of one call.
  *
- * @param p50Micros,p99Micros of calls one at a time, in turn at all nodes
- * @param cpuMicros of all nodes together, for each call of many at a time
- * @param messages between nodes for each call
- * @param messagesExpected how many the placement on the ring asks for
- * @param messageBytes of those, requests and what else came in between nodes
- * @param errors calls that failed
+ * @param p50Micros median latency of sequential calls, sent to the nodes in turn
+ * @param cpuMicros total CPU of all nodes per call, under concurrent load
+ * @param messages inter-node messages per call
+ * @param messagesExpected the number that ring placement predicts
+ * @param messageBytes bytes received from other nodes per call, including background traffic
+ * @param errors failed calls
  */
 public record CostRow(
         Setup setup,

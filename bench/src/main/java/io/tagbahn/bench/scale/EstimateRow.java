@@ -2,10 +2,11 @@
 package io.tagbahn.bench.scale;
 
 /**
- * What a call would cost in a cluster that is too large to run here.
+ * The estimated cost of a call in a cluster too large to run locally.
  *
- * @param messages by the placement on a ring of so many nodes
- * @param messageBytes,cpuMicros by what messages and tags cost in the clusters that ran
+ * @param messages computed from placement on a ring of that size
+ * @param messageBytes extrapolated from the measured cost per message and tag
+ * @param cpuMicros extrapolated in the same way
  */
 public record EstimateRow(
         int nodes,

@@ -2,14 +2,14 @@
 package io.tagbahn.bench.scale;
 
 /**
- * A cluster that holds many tags.
+ * Memory use and listing time of a cluster with many tags.
  *
- * @param fillSeconds to register all, 16 calls at a time
- * @param residentBytes of the process that takes most
- * @param heapBytes of the node that uses most, after a collection
- * @param listSeconds to list all entries, in pages
- * @param listed entries, each counted once
- * @param expected entries that there are
+ * @param fillSeconds time to register everything, with 16 concurrent calls
+ * @param residentBytes the largest resident memory of any node
+ * @param heapBytes the largest heap of any node after a collection
+ * @param listSeconds time to page through all entries
+ * @param listed distinct entries returned
+ * @param expected entries registered
  */
 public record HeldRow(
         Setup setup,

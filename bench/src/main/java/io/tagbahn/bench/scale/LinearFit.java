@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Costs as sums of factors with a price each: least squares of the relative errors, so that small costs count as much as
- * large ones. Prices are not below zero; a factor that would get such a one is left out.
+ * A linear least-squares fit on relative errors, so that small costs weigh as much as large ones. Factors that would
+ * get a negative coefficient are dropped.
  */
 final class LinearFit {
 
@@ -17,10 +17,10 @@ final class LinearFit {
     }
 
     /**
-     * Fits.
+     * Fits the coefficients.
      *
-     * @param factors of each cost, as many for each
-     * @param costs above zero; where there are none, everything is free
+     * @param factors one array per cost, all of the same length
+     * @param costs positive values; if empty, the fit predicts 0
      */
     static LinearFit of(List<double[]> factors, double[] costs) {
         if (costs.length == 0) {
@@ -52,7 +52,7 @@ final class LinearFit {
         return sum;
     }
 
-    /** The prices of the factors in use, by the normal equations. */
+    /** Solves the normal equations for the factors in use. */
     private static double[] solved(List<double[]> factors, double[] costs, boolean[] used) {
         int count = used.length;
         double[][] equations = new double[count][count + 1];
@@ -71,7 +71,7 @@ final class LinearFit {
         return eliminated(equations);
     }
 
-    /** Gauss's elimination; an unknown that the equations say nothing of is 0. */
+    /** Gaussian elimination. An undetermined unknown is 0. */
     private static double[] eliminated(double[][] equations) {
         int count = equations.length;
         double[] scale = new double[count];

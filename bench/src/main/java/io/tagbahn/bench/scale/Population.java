@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The instances of a measurement, as many as are needed: each has tags of its own, and shares its service's name with some. */
+/** Generates the benchmark's instances. Each has unique tags and may share its service name with others. */
 final class Population {
 
-    /** Services among which the instances are. */
+    /** The number of distinct service names. */
     static final int SERVICES = 1_000;
 
     private final int tagsPerInstance;
     private final long start;
     private final List<Long> generations = new ArrayList<>();
 
-    /** @param start the first generation: milliseconds of the clock */
+    /** @param start the first generation: the current time in milliseconds */
     Population(int tagsPerInstance, long start) {
         this.tagsPerInstance = tagsPerInstance;
         this.start = start;
@@ -52,12 +52,12 @@ final class Population {
                 .toList();
     }
 
-    /** Different entries of so many instances, their services' names among them. */
+    /** The number of distinct entries of these instances, including service names. */
     static int entries(int instances, int tagsPerInstance) {
         return instances * tagsPerInstance + Math.min(instances, SERVICES);
     }
 
-    /** Registers an instance, in a generation above the one before. */
+    /** Returns a registration with the instance's next generation. */
     synchronized WireCall<?, ?> register(int index) {
         while (generations.size() <= index) {
             generations.add(start);

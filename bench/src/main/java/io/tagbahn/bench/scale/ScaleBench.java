@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** What the registry costs as it grows: in tags, instances, nodes and replicas, on clusters of its own. */
+/** Measures how costs grow with the number of tags, instances, nodes and replicas. */
 public final class ScaleBench {
 
     private static final List<Integer> NODES_ESTIMATED = List.of(10, 100, 1_000);
@@ -36,10 +36,10 @@ public final class ScaleBench {
     }
 
     /**
-     * Measures, which takes minutes.
+     * Runs the benchmark, which takes minutes.
      *
-     * @param folder for the nodes' data
-     * @param generation of what is registered: milliseconds of the clock
+     * @param folder holds the nodes' data
+     * @param generation the generation of its registrations: the current time in milliseconds
      */
     public static ScaleResults run(
             ScalePlan plan, Path folder, long generation, LongSupplier ticker, Progress progress) {

@@ -13,12 +13,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * What a call needs of a cluster, by the ring: to whom messages go is placed as nodes place it, on a ring of any size. What
- * a message and a tag cost is fitted to the clusters that ran.
+ * Predicts the cost of a call for any cluster size. Message counts come from the real ring placement; the cost per
+ * message and per tag is fitted to the measured clusters.
  */
 final class ScaleModel {
 
-    /** Owners of a record; see docs/architecture.md. */
+    /** Replicas of an instance's record; see docs/architecture.md. */
     private static final int HOMES = 3;
 
     private static final int SAMPLES = 200;
@@ -41,7 +41,7 @@ final class ScaleModel {
                 replicas);
     }
 
-    /** Messages between nodes for a call: the mean over many instances and over the nodes that take the call. */
+    /** Inter-node messages per call, averaged over instances and coordinators. */
     double messages(ScaleOperation operation, int tagsPerInstance) {
         Population population = new Population(tagsPerInstance, 0);
         int samples = Math.max(20, SAMPLES * 10 / (10 + tagsPerInstance));
@@ -69,13 +69,13 @@ final class ScaleModel {
         return told.size();
     }
 
-    /** The owner that is asked first: the node itself where it is one. */
+    /** The owner that is queried first: the coordinator itself if it is an owner. */
     private String asked(String tag, String coordinator) {
         List<String> all = owners.owners(tag);
         return all.contains(coordinator) ? coordinator : all.get(0);
     }
 
-    /** What calls would cost in clusters of these sizes, by what they cost in those that ran. */
+    /** Extrapolates the measured costs to clusters of these sizes. */
     static List<EstimateRow> estimates(List<CostRow> measured, List<Integer> nodes, List<Integer> tags, int replicas) {
         List<EstimateRow> estimates = new ArrayList<>();
         for (ScaleOperation operation : ScaleOperation.values()) {
@@ -108,7 +108,7 @@ final class ScaleModel {
                 with.stream().mapToDouble(cost).toArray());
     }
 
-    /** A call, its messages and, where they are sent, its tags. */
+    /** The fit's factors: a constant, the message count and, if the call carries all tags, their number. */
     private static double[] factors(ScaleOperation operation, double messages, int tags) {
         boolean sent = operation == ScaleOperation.REGISTER || operation == ScaleOperation.DISCOVER_ALL;
         return sent ? new double[] {1, messages, tags} : new double[] {1, messages};

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.scale;
 
-/** A call whose cost is measured. */
+/** An operation whose cost is measured. */
 public enum ScaleOperation {
-    /** An instance with all its tags, in one call; a newer generation of one that is there. */
+    /** Replaces an instance and all its tags in one call. */
     REGISTER("register"),
-    /** Of one instance. */
+    /** Renews one lease. */
     HEARTBEAT("heartbeat"),
-    /** Of one tag. */
+    /** Looks up one tag. */
     DISCOVER_ONE("tagDiscover-one"),
-    /** Of all tags of an instance, in one call. */
+    /** Looks up all tags of an instance in one call. */
     DISCOVER_ALL("tagDiscover-all");
 
     private final String label;
@@ -18,7 +18,7 @@ public enum ScaleOperation {
         this.label = label;
     }
 
-    /** For tables and plots. */
+    /** The name used in tables and plots. */
     public String label() {
         return label;
     }

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is to be measured: one of tags, nodes and replicas is varied at a time on a cluster of the most nodes with three
- * replicas and a few instances; the number of instances on one node and on that cluster.
+ * Parameters of the scale benchmark. Tags, nodes and replicas are varied one at a time, starting from the largest
+ * cluster with three replicas and few instances. The instance count is varied on one node and on the largest cluster.
  *
- * @param tags of each instance, in ascending order
- * @param instances how many, in ascending order; each with {@link #TAGS_OF_MANY} tags
- * @param nodes sizes of clusters, in ascending order
- * @param replicas nodes that hold each tag
- * @param length of the load of each operation
- * @param warmUp of each cluster, for each operation
- * @param beatLength how long heartbeats are counted
+ * @param tags tags per instance, ascending
+ * @param instances instance counts, ascending; each instance has {@link #TAGS_OF_MANY} tags
+ * @param nodes cluster sizes, ascending
+ * @param replicas owners per tag, ascending
+ * @param length measurement time per operation
+ * @param warmUp warm-up time per cluster and operation
+ * @param beatLength measurement time for heartbeats
  */
 public record ScalePlan(
         List<Integer> tags,
@@ -34,26 +34,26 @@ public record ScalePlan(
     public static final int INSTANCES_MAX = 100_000;
     public static final int NODES_MAX = 20;
 
-    /** Of small clusters. */
+    /** Instances in the lightly populated clusters. */
     static final int INSTANCES_USUAL = 100;
 
     static final int REPLICAS_USUAL = 3;
 
-    /** Each instance is renewed once in this time. */
+    /** The heartbeat interval of each instance. */
     static final Duration BEAT_INTERVAL = Duration.ofSeconds(10);
 
     static final int BEAT_NODES = 3;
 
     /**
-     * How heartbeats are sent.
+     * A way of sending heartbeats.
      *
-     * @param connections to each node
+     * @param connections connections per node
      */
     record Beating(int leasesPerCall, int connections) {}
 
     /**
-     * By an agent that passes on each by itself; by instances with connections of their own, of which 300 are as far apart
-     * as any number; and by a process that renews many leases at once, as the client library does.
+     * An agent that forwards heartbeats one by one; instances with their own connections (300 behave like any larger
+     * number); and batched renewals, as the client library sends them.
      */
     static final List<Beating> BEATINGS = List.of(new Beating(1, 1), new Beating(1, 300), new Beating(100, 1));
 
@@ -67,20 +67,22 @@ public record ScalePlan(
         check("nodes", nodes, NODES_MAX);
         check("replicas", replicas, NODES_MAX);
         if (length.isZero() || length.isNegative() || beatLength.isZero() || beatLength.isNegative()) {
-            throw new IllegalArgumentException("duration " + length + ", of heartbeats " + beatLength);
+            throw new IllegalArgumentException("durations must be positive, got " + length + " per operation and "
+                    + beatLength + " for heartbeats");
         }
     }
 
     private static void check(String name, List<Integer> values, int max) {
         if (values.isEmpty() || values.stream().anyMatch(value -> value < 1 || value > max)) {
-            throw new IllegalArgumentException(name + " " + values + " not within 1.." + max);
+            throw new IllegalArgumentException(
+                    name + " must be one or more values between 1 and " + max + ", got " + values);
         }
         if (!values.stream().sorted().distinct().toList().equals(values)) {
-            throw new IllegalArgumentException(name + " " + values + " not in ascending order");
+            throw new IllegalArgumentException(name + " must be in ascending order, got " + values);
         }
     }
 
-    /** All of it, about half an hour on two processors. */
+    /** The full run: about half an hour on two cores. */
     public static ScalePlan full() {
         return new ScalePlan(
                 List.of(1, 10, 100, 1_000),
@@ -92,7 +94,7 @@ public record ScalePlan(
                 Duration.ofSeconds(60));
     }
 
-    /** A look at the shapes, about two minutes. */
+    /** A quick run that shows the trends: about two minutes. */
     public static ScalePlan quick() {
         return new ScalePlan(
                 List.of(1, 10, 100),
@@ -104,7 +106,7 @@ public record ScalePlan(
                 Duration.ofSeconds(5));
     }
 
-    /** Longer than that of other loads: at a few thousand calls a second compilers take their time. */
+    /** Longer than the other warm-ups, because the JIT is slow to compile at a few thousand calls per second. */
     Duration beatWarmUp() {
         return warmUp.multipliedBy(3);
     }
@@ -117,7 +119,7 @@ public record ScalePlan(
         return instances.get(instances.size() - 1);
     }
 
-    /** Small clusters, each measured once however many series it is part of. */
+    /** The lightly populated setups, without duplicates between series. */
     List<Setup> small() {
         Set<Setup> setups = new LinkedHashSet<>();
         tags.forEach(count -> setups.add(new Setup(nodesMost(), REPLICAS_USUAL, INSTANCES_USUAL, count)));
@@ -126,7 +128,7 @@ public record ScalePlan(
         return List.copyOf(setups);
     }
 
-    /** Clusters that are filled step by step, with what they hold at the end. */
+    /** The setups that are populated step by step, at their final size. */
     List<Setup> filled() {
         List<Setup> setups = new ArrayList<>();
         setups.add(new Setup(1, REPLICAS_USUAL, instancesMost(), TAGS_OF_MANY));
@@ -136,7 +138,7 @@ public record ScalePlan(
         return setups;
     }
 
-    /** The cluster whose heartbeats are counted. */
+    /** The setup for measuring heartbeats. */
     Setup beating() {
         return new Setup(BEAT_NODES, REPLICAS_USUAL, instancesMost(), TAGS_OF_MANY);
     }

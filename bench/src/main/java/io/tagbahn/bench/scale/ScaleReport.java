@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
-/** What the registry costs as it grows, for people, spreadsheets and browsers. */
+/** The report of the scale benchmark. */
 public final class ScaleReport implements Report {
 
     private static final double MIB = 1 << 20;
@@ -148,19 +148,18 @@ public final class ScaleReport implements Report {
         return List.of(
                 new Varied(
                         "tags",
-                        "tags of each instance; " + most + " nodes, k = " + usual,
+                        "tags per instance; " + most + " nodes, k = " + usual,
                         Setup::tagsPerInstance,
                         small.and(setup -> setup.nodes() == most && setup.replicas() == usual)
                                 .and(setup -> plan.tags().contains(setup.tagsPerInstance()))),
                 new Varied(
                         "nodes",
-                        "nodes; k = " + usual + ", " + ScalePlan.TAGS_USUAL + " tags an instance",
+                        "nodes; k = " + usual + ", " + ScalePlan.TAGS_USUAL + " tags per instance",
                         Setup::nodes,
                         hundred.and(setup -> setup.replicas() == usual)),
                 new Varied(
                         "replicas",
-                        "k, nodes that hold each tag; " + most + " nodes, " + ScalePlan.TAGS_USUAL
-                                + " tags an instance",
+                        "k (replicas per tag); " + most + " nodes, " + ScalePlan.TAGS_USUAL + " tags per instance",
                         Setup::replicas,
                         hundred.and(setup -> setup.nodes() == most)),
                 new Varied(
@@ -178,17 +177,17 @@ public final class ScaleReport implements Report {
         for (Varied varied : series()) {
             plots.put(
                     "cpu-by-" + varied.name(),
-                    plot("CPU of all nodes for a call, by " + varied.name(), "µs", varied, CostRow::cpuMicros));
+                    plot("CPU of all nodes per call, by " + varied.name(), "µs", varied, CostRow::cpuMicros));
             plots.put(
                     "messages-by-" + varied.name(),
-                    plot("Messages between nodes for a call, by " + varied.name(), "", varied, ScaleReport::messages));
+                    plot("Inter-node messages per call, by " + varied.name(), "", varied, ScaleReport::messages));
         }
         plots.put("estimate-messages", estimated("messages", "", EstimateRow::messages));
         plots.put("estimate-cpu", estimated("CPU of all nodes", "µs", EstimateRow::cpuMicros));
         return plots;
     }
 
-    /** A message in twenty calls and more: what repair and the like add would stretch the scale. */
+    /** Treats fewer than one message in 20 calls as 0. Background traffic would stretch the logarithmic axis. */
     private static double messages(CostRow row) {
         return row.messages() < MESSAGES_SHOWN_MIN ? 0 : row.messages();
     }
@@ -218,7 +217,7 @@ public final class ScaleReport implements Report {
                                 .toList()))
                 .toList();
         return new LinePlot(
-                        "Estimate: " + what + " for a call, " + tags + " tags an instance",
+                        "Estimate: " + what + " per call, " + tags + " tags per instance",
                         "nodes; k = " + ScalePlan.REPLICAS_USUAL,
                         unit,
                         lines)
@@ -229,21 +228,20 @@ public final class ScaleReport implements Report {
     public String html(String machine) {
         Page page = new Page("Scale")
                 .paragraph("Measured on " + machine + ".")
-                .paragraph("Both scales are in powers of ten: what does not grow lies level. CPU is that of all nodes"
-                        + " together, under 16 calls at a time; messages are requests from node to node, with what repair"
-                        + " and the like add.")
-                .paragraph(
-                        "register: an instance with all its tags; heartbeat: of one instance; tagDiscover-one: of one"
-                                + " tag; tagDiscover-all: of all tags of an instance in one call.");
+                .paragraph("Both axes are logarithmic, so a constant cost is a level line. CPU is the total "
+                        + "of all nodes with 16 concurrent calls. Messages are inter-node requests, "
+                        + "including background traffic such as anti-entropy.")
+                .paragraph("register: an instance with all its tags. heartbeat: one lease. tagDiscover-one: one "
+                        + "tag. tagDiscover-all: all tags of an instance in one call.");
         plots().values().forEach(page::plot);
         page.table(table());
-        page.paragraph("Clusters filled with many tags; memory is that of the node that takes most.")
+        page.paragraph("Clusters with many tags. Memory is the maximum over the nodes.")
                 .table(held());
-        page.paragraph("Heartbeats, each instance every ten seconds; percent of one core, of all nodes together and of"
-                        + " the node that takes most.")
+        page.paragraph("Heartbeats every ten seconds per instance. CPU is in percent of one core, "
+                        + "for all nodes together and for the busiest node.")
                 .table(heartbeats());
-        page.paragraph("Estimates: messages by the placement on rings of so many nodes; bytes and CPU by what calls,"
-                        + " messages and tags cost in the clusters above.")
+        page.paragraph("Estimates. Messages are computed from placement on a ring of that size. Bytes and CPU are "
+                        + "extrapolated from the cost of calls, messages and tags in the clusters above.")
                 .table(estimate());
         return page.end();
     }

@@ -3,7 +3,7 @@ package io.tagbahn.bench.scale;
 
 import java.util.List;
 
-/** All that was measured, and what follows from it. */
+/** The measurements and estimates of the scale benchmark. */
 public record ScaleResults(List<CostRow> costs, List<HeldRow> held, List<BeatRow> beats, List<EstimateRow> estimates) {
 
     public ScaleResults {

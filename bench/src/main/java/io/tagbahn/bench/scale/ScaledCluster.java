@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A cluster that is filled and measured. */
+/** Populates and measures one cluster. */
 final class ScaledCluster implements AutoCloseable {
 
     private static final int CALLS_PENDING_MAX = 8_192;
@@ -125,7 +125,7 @@ final class ScaledCluster implements AutoCloseable {
     }
 
     HeldRow held(Setup setup) throws IOException {
-        schedule.tell(setup.nodes() + " nodes: listing all");
+        schedule.tell(setup.nodes() + " nodes: listing all entries");
         long residentBytes = 0;
         for (int node = 0; node < setup.nodes(); node++) {
             residentBytes = Math.max(residentBytes, cluster.residentBytes(node));
@@ -148,7 +148,7 @@ final class ScaledCluster implements AutoCloseable {
                 Population.entries(setup.instances(), setup.tagsPerInstance()));
     }
 
-    /** How many entries the pages of a list have, each counted once. */
+    /** Pages through the entry list and counts the distinct entries. */
     private int listed() {
         Set<String> entries = new HashSet<>();
         ServiceNamesQuery query = new ServiceNamesQuery().setLimit(PAGE_ENTRIES);
@@ -168,7 +168,7 @@ final class ScaledCluster implements AutoCloseable {
         List<BeatRow> rows = new ArrayList<>();
         for (Beating beating : ScalePlan.BEATINGS) {
             schedule.tell(setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, "
-                    + beating.leasesPerCall() + " a call over " + beating.connections() + " connections");
+                    + beating.leasesPerCall() + " per call over " + beating.connections() + " connections");
             double echoPercent = echoPercent(setup, beating);
             List<RpcClient> to =
                     connections(clients.stream().map(RpcClient::address).toList(), beating);
@@ -184,11 +184,11 @@ final class ScaledCluster implements AutoCloseable {
             }
             schedule.passed(2 * schedule.beatSeconds());
         }
-        rows.add(0, idle(setup)); // last, when what the filling left to do is done
+        rows.add(0, idle(setup)); // measured last, when background work from the registrations has finished
         return rows;
     }
 
-    /** To the addresses in turn. */
+    /** Opens connections to the addresses, round-robin. */
     private List<RpcClient> connections(List<InetSocketAddress> addresses, Beating beating) {
         return IntStream.range(0, addresses.size() * beating.connections())
                 .mapToObj(i -> client(addresses.get(i % addresses.size())))
@@ -209,7 +209,7 @@ final class ScaledCluster implements AutoCloseable {
         return loop;
     }
 
-    /** What it takes to be woken by these heartbeats and to answer them. */
+    /** The baseline: CPU that echo servers need to wake up for these heartbeats and respond. */
     private double echoPercent(Setup setup, Beating beating) throws IOException, InterruptedException {
         int leases = beating.leasesPerCall();
         WireCall<?, ?> beat = population.heartbeat(0, leases, setup.instances());

@@ -3,10 +3,10 @@ package io.tagbahn.bench.scale;
 
 import io.tagbahn.bench.harness.Progress;
 
-/** How long the parts of a measurement take, roughly, so that the share that is done can be told. */
+/** Estimates the duration of each step, for progress reports. */
 final class Schedule {
 
-    /** Of a cluster, until it is ready. */
+    /** Estimated time to start a cluster. */
     static final double START_SECONDS = 4;
 
     private static final double FILLED_PER_SECOND = 15_000;

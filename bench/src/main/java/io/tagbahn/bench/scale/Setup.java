@@ -2,16 +2,16 @@
 package io.tagbahn.bench.scale;
 
 /**
- * A cluster and what it holds.
+ * The size of a cluster and its data.
  *
- * @param replicas nodes that hold each tag
+ * @param replicas owners per tag
  */
 public record Setup(int nodes, int replicas, int instances, int tagsPerInstance) {
 
     public Setup {
         if (nodes < 1 || replicas < 1 || instances < 1 || tagsPerInstance < 1) {
-            throw new IllegalArgumentException("nodes " + nodes + ", replicas " + replicas + ", instances " + instances
-                    + ", tags " + tagsPerInstance);
+            throw new IllegalArgumentException("all sizes must be at least 1, got nodes " + nodes + ", replicas "
+                    + replicas + ", instances " + instances + ", tags " + tagsPerInstance);
         }
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What registering, renewing and looking up cost as tags, instances, nodes and replicas grow. */
+/**
+ * The scale benchmark: the cost of registrations, heartbeats and lookups as tags, instances, nodes and replicas grow.
+ */
 @NullMarked
 package io.tagbahn.bench.scale;
 

@@ -94,7 +94,7 @@ class OverloadReportTest {
                         full.length(),
                         full.after(),
                         1))
-                .hasMessageContaining("nodes 0");
+                .hasMessageContaining("nodes must be between 1 and 16, got 0");
         assertThatThrownBy(() -> new OverloadPlan(
                         1, 1, 200, 0, List.of(), 1, 1, full.deadline(), full.warmUp(), full.length(), full.after(), 1))
                 .hasMessageContaining("times");
@@ -114,7 +114,7 @@ class OverloadReportTest {
                         full.length(),
                         full.after(),
                         1))
-                .hasMessageContaining("replicas 3 is not within 1..2");
+                .hasMessageContaining("replicas must be between 1 and 2, got 3");
         assertThatThrownBy(() -> new OverloadPlan(
                         2,
                         2,
@@ -128,6 +128,6 @@ class OverloadReportTest {
                         full.length(),
                         full.after(),
                         1))
-                .hasMessageContaining("skew -1");
+                .hasMessageContaining("skew must be between 0 and 5, got -1");
     }
 }

@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/**
- * Runs of two builds, alternating: first, second, second, first and so on, so that whatever drifts on the machine falls
- * on both.
- */
+/** Runs two builds in ABBA order, so that drift in the machine's speed affects both equally. */
 public final class CommitRuns {
 
     private static final String MAIN = "io.tagbahn.bench.micro.Micro";
@@ -39,11 +36,11 @@ public final class CommitRuns {
     private final boolean json;
 
     /**
-     * A commit that was built.
+     * A built commit.
      *
-     * @param commit as the caller named it
-     * @param classPath with the micro-benchmarks
-     * @param runs so far
+     * @param commit the name given on the command line
+     * @param classPath includes the micro-benchmarks
+     * @param runs the results so far
      */
     private record Build(String commit, String classPath, List<MicroRun> runs) {
 
@@ -70,19 +67,19 @@ public final class CommitRuns {
     private static int within(String option, String text, int max) {
         int value = Integer.parseInt(text);
         if (value < 1 || value > max) {
-            throw new IllegalArgumentException(option + " " + value + " is not within 1.." + max);
+            throw new IllegalArgumentException(option + " must be between 1 and " + max + ", got " + value);
         }
         return value;
     }
 
     /**
-     * As the command line says.
+     * Parses the command line.
      *
-     * @param args name and class path of either build, then options
+     * @param args the name and class path of each build, then options
      */
     public static CommitRuns of(List<String> args) {
         if (args.size() < 4) {
-            throw new IllegalArgumentException("name and class path of two builds are needed; see bench/compare");
+            throw new IllegalArgumentException("expected the name and class path of two builds; see bench/compare");
         }
         Map<String, String> options = new HashMap<>();
         boolean json = false;
@@ -94,7 +91,8 @@ public final class CommitRuns {
                             .contains(args.get(i))) {
                 options.put(args.get(i), args.get(++i));
             } else {
-                throw new IllegalArgumentException("'" + args.get(i) + "' is not understood; see bench/compare");
+                throw new IllegalArgumentException(
+                        "unknown option or missing value: '" + args.get(i) + "'; see bench/compare");
             }
         }
         return new CommitRuns(new Build(args.get(0), args.get(1)), new Build(args.get(2), args.get(3)), options, json);
@@ -104,7 +102,7 @@ public final class CommitRuns {
         return json;
     }
 
-    /** Runs them, which takes minutes. */
+    /** Runs all rounds, which takes minutes. */
     public List<Difference> run(Consumer<String> progress) throws IOException, InterruptedException {
         for (int round = 0; round < rounds; round++) {
             List<Build> inTurn = round % 2 == 0 ? List.of(first, second) : List.of(second, first);
@@ -120,13 +118,13 @@ public final class CommitRuns {
                 .forEach((benchmark, unit) ->
                         times.add(new Times(benchmark, unit, first.medians(benchmark), second.medians(benchmark))));
         if (!Comparison.isEnough(rounds, times.size())) {
-            progress.accept("note: with " + rounds + " rounds a change in one of " + times.size()
-                    + " benchmarks may not show as beyond noise; take more rounds or fewer benchmarks");
+            progress.accept("note: " + rounds + " rounds may be too few to detect a change in one of " + times.size()
+                    + " benchmarks; use more rounds or fewer benchmarks");
         }
         return Comparison.of(times, leastShare, new SplittableRandom(SEED));
     }
 
-    /** One fork of each benchmark. */
+    /** Runs one fork of each benchmark. */
     private MicroRun run(Build build) throws IOException, InterruptedException {
         Path result = Files.createTempFile("micro", ".json");
         try {
@@ -151,7 +149,7 @@ public final class CommitRuns {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             if (process.waitFor() != 0) {
-                throw new IOException("the benchmarks of " + build.commit() + " ended with " + process.exitValue());
+                throw new IOException("the benchmarks of " + build.commit() + " exited with " + process.exitValue());
             }
             return MicroRun.parse(Files.readString(result, StandardCharsets.UTF_8));
         } finally {
@@ -159,11 +157,11 @@ public final class CommitRuns {
         }
     }
 
-    /** For people. */
+    /** Formats the results as a table. */
     public String table(List<Difference> differences) {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT,
-                "%-42s %12s %12s  %-6s  ratio (95 %% within)  p%n",
+                "%-42s %12s %12s  %-6s  ratio (95 %% CI)       p%n",
                 "BENCHMARK",
                 first.commit(),
                 second.commit(),
@@ -185,7 +183,7 @@ public final class CommitRuns {
         return text.toString();
     }
 
-    /** For programs. */
+    /** Formats the results as JSON. */
     public String json(List<Difference> differences) {
         JsonArray rows = new JsonArray();
         for (Difference each : differences) {

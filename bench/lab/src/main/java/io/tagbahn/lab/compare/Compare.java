@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Runs the micro-benchmarks of two builds in turn and says what changed beyond noise; {@code bench/compare} makes the
- * builds of two commits and starts this.
+ * Runs the micro-benchmarks of two builds and reports significant changes. {@code bench/compare} builds the two commits
+ * and starts this class.
  *
- * <p>Exits with 1 where something is slower, with 2 where the call is wrong, with 3 where benchmarks fail, otherwise with 0.
+ * <p>Exits with 1 if a benchmark is slower, 2 on a usage error, 3 if the benchmarks fail, and 0 otherwise.
  */
 public final class Compare {
 

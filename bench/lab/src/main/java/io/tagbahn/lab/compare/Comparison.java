@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The comparison of two commits' times. A time is the median of one fork: iterations of one fork resemble each other more
- * than those of another, since the compiler and the layout of memory are the luck of the fork.
+ * Compares the timings of two commits. Each sample is the median of one fork: iterations within a fork are correlated,
+ * because they share JIT decisions and memory layout.
  *
- * <p>A benchmark counts as changed where both hold: the {@linkplain RankSum rank sum test} finds it improbable that the
- * forks' times come from the same, at 1 % for all benchmarks together (Holm's correction); and the medians differ by a
- * share that is worth telling. The interval of the ratio, from 10,000 bootstrap resamples of the forks, says how well the
- * change is known; it decides nothing.
+ * <p>A benchmark has changed if the {@linkplain RankSum rank-sum test} is significant at a family-wise level of 1%
+ * (Holm correction) and the medians differ by a minimum fraction. The ratio's confidence interval, from 10,000
+ * bootstrap resamples of the forks, is informational only.
  */
 public final class Comparison {
 
@@ -25,10 +24,10 @@ public final class Comparison {
     private Comparison() {}
 
     /**
-     * Times of a benchmark.
+     * The samples of one benchmark.
      *
-     * @param first one of each fork of the first commit
-     * @param second those of the second
+     * @param first one per fork of the first commit
+     * @param second one per fork of the second commit
      */
     public record Times(String benchmark, String unit, List<Double> first, List<Double> second) {
 
@@ -38,7 +37,7 @@ public final class Comparison {
         }
     }
 
-    /** @param leastShare by which the medians have to differ, such as 0.02 */
+    /** @param leastShare the minimum relative difference of the medians, such as 0.02 */
     public static List<Difference> of(List<Times> all, double leastShare, RandomGenerator random) {
         double[] probabilities = all.stream()
                 .mapToDouble(times -> RankSum.twoSided(array(times.first()), array(times.second())))
@@ -51,7 +50,7 @@ public final class Comparison {
         return differences;
     }
 
-    /** The smallest probability that so many forks of either can show: with too few, nothing is ever beyond noise. */
+    /** The smallest p-value possible with this many forks per commit. With too few, no change is significant. */
     public static double leastProbability(int forks) {
         double[] low = new double[forks];
         double[] high = new double[forks];
@@ -60,12 +59,12 @@ public final class Comparison {
         return RankSum.twoSided(low, high);
     }
 
-    /** Whether so many forks of either can show a change in each of so many benchmarks. */
+    /** Whether this many forks per commit can detect a change in a single one of the benchmarks. */
     public static boolean isEnough(int forks, int benchmarks) {
         return leastProbability(forks) * benchmarks <= SIGNIFICANCE;
     }
 
-    /** Probabilities corrected after Holm: the smallest times all, the next times one fewer, none below one before. */
+    /** Applies the Holm correction: multiplies the i-th smallest p-value by n - i and keeps the sequence monotonic. */
     static double[] holm(double[] probabilities) {
         Integer[] order = new Integer[probabilities.length];
         Arrays.setAll(order, i -> i);

@@ -2,12 +2,13 @@
 package io.tagbahn.lab.compare;
 
 /**
- * What a benchmark says of two commits.
+ * The comparison of two commits on one benchmark.
  *
- * @param unit of the medians
- * @param ratio of the second's median to the first's; above 1 where the second is slower
- * @param low,high the interval in which the ratio lies with 95 %, by bootstrap
- * @param probability of such a difference between samples of the same, corrected for the number of benchmarks
+ * @param unit the unit of the medians
+ * @param ratio the second median divided by the first; above 1 if the second commit is slower
+ * @param low lower bound of the ratio's 95% bootstrap interval
+ * @param high upper bound of that interval
+ * @param probability the p-value, corrected for the number of benchmarks
  */
 public record Difference(
         String benchmark,
@@ -20,7 +21,7 @@ public record Difference(
         double probability,
         Verdict verdict) {
 
-    /** What changed, from the first to the second. */
+    /** How the second commit compares with the first. */
     public enum Verdict {
         SAME,
         FASTER,

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What JMH's JSON says of a run: the median of each fork of each benchmark. */
+/** The median of each fork of each benchmark, parsed from JMH's JSON output. */
 final class MicroRun {
 
     private final Map<String, List<Double>> medians = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ final class MicroRun {
         return run;
     }
 
-    /** Class and method, and the parameters where there are some. */
+    /** The class and method name, followed by any parameters. */
     private static String name(JsonObject benchmark) {
         String full = benchmark.get("benchmark").getAsString();
         String shortened = full.substring(full.lastIndexOf('.', full.lastIndexOf('.') - 1) + 1);
@@ -57,12 +57,12 @@ final class MicroRun {
         return numbers;
     }
 
-    /** Benchmarks with the unit of their times. */
+    /** The time unit of each benchmark. */
     Map<String, String> units() {
         return units;
     }
 
-    /** One of each fork. */
+    /** One median per fork. */
     List<Double> medians(String benchmark) {
         return medians.getOrDefault(benchmark, List.of());
     }

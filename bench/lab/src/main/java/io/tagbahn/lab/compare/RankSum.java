@@ -5,21 +5,21 @@ import java.util.Arrays;
 import java.util.stream.DoubleStream;
 
 /**
- * The exact two-sided test of Wilcoxon, Mann and Whitney: how probable it is that two samples of one distribution differ
- * in their ranks as much as these do. It asks nothing of the shape of the distribution, and a single outlier counts as
- * one rank.
+ * The exact two-sided Wilcoxon-Mann-Whitney test. It makes no assumption about the shape of the distribution and is
+ * robust to outliers.
  */
 final class RankSum {
 
-    /** Times of a sample: with twenty on either side, all counts below are exact as doubles. */
+    /** Maximum sample size. Up to 20 per side, all counts are exact as doubles. */
     static final int SAMPLE_MAX = 20;
 
     private RankSum() {}
 
-    /** The probability; 1 where all are equal. */
+    /** Returns the p-value; 1 if all values are equal. */
     static double twoSided(double[] first, double[] second) {
         if (first.length < 1 || second.length < 1 || first.length > SAMPLE_MAX || second.length > SAMPLE_MAX) {
-            throw new IllegalArgumentException(first.length + " and " + second.length + " times");
+            throw new IllegalArgumentException("sample sizes must be between 1 and " + SAMPLE_MAX + ", got "
+                    + first.length + " and " + second.length);
         }
         double[] all = DoubleStream.concat(Arrays.stream(first), Arrays.stream(second))
                 .sorted()
@@ -41,7 +41,7 @@ final class RankSum {
         return extreme / total;
     }
 
-    /** Twice the rank, so that the mean rank of equal values is a whole number. */
+    /** Twice the rank, so that the mean rank of ties is an integer. */
     private static int doubledRank(double[] sorted, double value) {
         int below = 0;
         int equal = 0;
@@ -55,7 +55,7 @@ final class RankSum {
         return 2 * below + equal + 1;
     }
 
-    /** For each sum, how many choices of so many of the ranks have it. */
+    /** For each sum, the number of subsets of the given size with that rank sum. */
     private static double[] waysToSum(int[] ranks, int chosen) {
         int largest = Arrays.stream(ranks).sum();
         double[][] ways = new double[chosen + 1][largest + 1];

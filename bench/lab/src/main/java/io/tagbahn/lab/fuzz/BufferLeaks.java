@@ -7,7 +7,7 @@ import io.netty.util.ResourceLeakDetectorFactory;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The Netty buffers of this process that were collected without having been released. */
+/** Records Netty buffers in this process that were garbage-collected without being released. */
 final class BufferLeaks {
 
     private static final int REPORTS_MAX = 100;
@@ -15,7 +15,7 @@ final class BufferLeaks {
 
     private BufferLeaks() {}
 
-    /** Begins to watch every buffer; to be called before the first one is made. */
+    /** Enables leak detection for every buffer. Call before the first allocation. */
     static void watch() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         ResourceLeakDetectorFactory.setResourceLeakDetectorFactory(new ResourceLeakDetectorFactory() {
@@ -33,7 +33,7 @@ final class BufferLeaks {
         });
     }
 
-    /** How many were found, after a collection. */
+    /** Runs a garbage collection and returns the number of leaks found. */
     static int count() {
         System.gc();
         ByteBufAllocator.DEFAULT.directBuffer().release();

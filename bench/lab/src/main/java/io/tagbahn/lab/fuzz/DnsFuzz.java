@@ -23,17 +23,17 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Sends hostile datagrams and connections to the DNS port of a node in this process, and checks in between that a good
- * question is answered as before, that no answer is longer than it may be, and that nothing answers an answer.
+ * Fuzzes the UDP and TCP DNS ports of an in-process node. Checks that valid queries are still answered, that no
+ * response exceeds the size limit, and that every reply is a DNS response.
  *
- * <p>{@code --datagrams N --seed S}. Ends with 1 where anything was amiss.
+ * <p>Options: {@code --datagrams N --seed S}. Exits with 1 if a check fails.
  */
 public final class DnsFuzz {
 
     private static final int CHECK_EVERY = 200;
     private static final int TIMEOUT_MILLIS = 1_000;
 
-    /** A flood takes good datagrams with it: whoever asks asks again, as resolvers do. */
+    /** A flood also drops valid datagrams, so queries are retried, as resolvers do. */
     private static final int ATTEMPTS_MAX = 5;
 
     private static final int DATAGRAM_BYTES_MAX = 65_535;
@@ -85,15 +85,16 @@ public final class DnsFuzz {
             DnsFuzz fuzz = new DnsFuzz(node.dnsAddress().orElseThrow(), seed);
             fuzz.run(datagrams);
             System.out.printf(
-                    "seed %d: %d datagrams and as many on connections, %d checks in %d attempts, answers by code %s, heap %d MiB%n",
+                    "seed %d: %d datagrams and as many TCP messages, %d checks in %d "
+                            + "attempts, responses by code %s, heap %d MiB%n",
                     seed,
                     datagrams,
                     fuzz.checks,
                     fuzz.attempts,
                     fuzz.codes,
                     (Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory()) >> 20);
-            fuzz.findings.forEach(finding -> System.out.println("amiss: " + finding));
-            System.out.println(fuzz.findings.isEmpty() ? "nothing amiss" : fuzz.findings.size() + " findings");
+            fuzz.findings.forEach(finding -> System.out.println("problem: " + finding));
+            System.out.println(fuzz.findings.isEmpty() ? "no problems found" : fuzz.findings.size() + " findings");
             System.exit(fuzz.findings.isEmpty() ? 0 : 1);
         }
     }
@@ -126,7 +127,7 @@ public final class DnsFuzz {
         return socket;
     }
 
-    /** Sends bytes as a message, or with a length that lies; begins anew where the server has had enough. */
+    /** Sends a TCP message, sometimes with a wrong length prefix. Reconnects if the server closes the connection. */
     private Socket stream(Socket stream, byte[] bytes) throws IOException {
         int length = random.nextInt(8) == 0 ? random.nextInt(65_536) : bytes.length;
         try {
@@ -139,7 +140,7 @@ public final class DnsFuzz {
                 return stream;
             }
         } catch (IOException e) {
-            // It was closed, as it may be.
+            // The server is allowed to close the connection.
             stream.close();
             return connected();
         }
@@ -147,7 +148,7 @@ public final class DnsFuzz {
         return connected();
     }
 
-    // ------------------------------------------------------------ what is sent
+    // ------------------------------------------------------------ input
 
     private byte[] hostile() {
         byte[] good = query(
@@ -178,7 +179,7 @@ public final class DnsFuzz {
         return bytes;
     }
 
-    /** Names that point to themselves, forward, or beyond the end. */
+    /** Inserts a random compression pointer, which may loop, point forward or point past the end. */
     private byte[] pointers(byte[] good) {
         byte[] bytes = good.clone();
         int at = 12 + random.nextInt(bytes.length - 13);
@@ -187,7 +188,7 @@ public final class DnsFuzz {
         return bytes;
     }
 
-    /** Sections of other lengths than they say. */
+    /** Corrupts a section count. */
     private byte[] counted(byte[] good) {
         byte[] bytes = good.clone();
         ByteBuffer.wrap(bytes).putShort(4 + 2 * random.nextInt(4), (short) random.nextInt(65_536));
@@ -215,7 +216,7 @@ public final class DnsFuzz {
         return Arrays.copyOf(query.array(), query.position());
     }
 
-    // ------------------------------------------------------------ what has to stay as it is
+    // ------------------------------------------------------------ checks
 
     private byte[] numbered(byte[] query) {
         nextId = (nextId + 1) & 0xFFFF;
@@ -231,7 +232,7 @@ public final class DnsFuzz {
                 return;
             }
         }
-        findings.add("a good question is not answered");
+        findings.add("a valid query got no response");
     }
 
     private boolean isAnswered(DatagramSocket socket) throws IOException {
@@ -252,13 +253,13 @@ public final class DnsFuzz {
         }
     }
 
-    /** What holds for all answers, whatever they answer. */
+    /** Checks the invariants of every response. */
     private void checkAny(ByteBuffer answer) {
         if (answer.remaining() > EDNS_BYTES) {
-            findings.add("an answer of " + answer.remaining() + " bytes");
+            findings.add("oversized response: " + answer.remaining() + " bytes");
         }
         if (answer.remaining() < 12 || answer.get(2) >= 0) {
-            findings.add("what came is no answer");
+            findings.add("received a datagram that is not a DNS response");
             return;
         }
         codes.merge(answer.get(3) & 0xF, 1L, Long::sum);
@@ -289,8 +290,8 @@ public final class DnsFuzz {
             byte[] answer = new byte[in.readUnsignedShort()];
             in.readFully(answer);
             if (ByteBuffer.wrap(answer).getShort(6) != 60) {
-                findings.add("a good question over a connection gets "
-                        + ByteBuffer.wrap(answer).getShort(6) + " answers");
+                findings.add(
+                        "a valid TCP query returned " + ByteBuffer.wrap(answer).getShort(6) + " records, expected 60");
             }
         }
     }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Datagrams of membership as somebody without keys would forge them, right in form, and what can be made of those. */
+/** Generates well-formed but unencrypted gossip datagrams, and mutations of them. */
 final class ForgedPackets {
 
     private static final int VERSION = 1;
@@ -32,12 +32,12 @@ final class ForgedPackets {
         this.members = List.copyOf(members);
     }
 
-    /** What can be known of the members now: old incarnations are no threat. */
+    /** Updates the member list. Claims about old incarnations would be ignored. */
     void members(List<MemberInfo> now) {
         members = List.copyOf(now);
     }
 
-    /** Bytes without meaning, of any size; half of them begin as an encrypted packet does. */
+    /** Random bytes of random length. Half start with the marker of an encrypted packet. */
     byte[] garbage() {
         byte[] bytes = new byte[random.nextInt(random.nextInt(50) == 0 ? DATAGRAM_BYTES_MAX : PACKET_BYTES_MAX)];
         random.nextBytes(bytes);
@@ -47,7 +47,7 @@ final class ForgedPackets {
         return bytes;
     }
 
-    /** A death, a suspicion or a leave of a member, by another. */
+    /** A dead, suspect or left message about a member. */
     byte[] accusation(String cluster, boolean leaves) {
         MemberInfo subject = member();
         MemberInfo accuser = member();
@@ -62,7 +62,7 @@ final class ForgedPackets {
                 .array();
     }
 
-    /** A ping, an indirect one or an answer that nobody waits for. */
+    /** A ping, an indirect ping or an unsolicited ack. */
     byte[] probe(String cluster) {
         MemberInfo target = member();
         long seq = random.nextLong() >>> 16;
@@ -70,7 +70,7 @@ final class ForgedPackets {
         Bytes body = new Bytes().field(1, seq).field(2, target.getId());
         return switch (random.nextInt(4)) {
             case 0 -> packet.message(PING, body).array();
-            case 1 -> packet.message(PING, new Bytes()).array(); // as one that broke another engine
+            case 1 -> packet.message(PING, new Bytes()).array(); // a ping with no fields
             case 2 -> packet.message(ACK, body).array();
             default ->
                 packet.message(PING_REQ, body.part(3, new byte[] {4, 0, 9, 127, 0, 0, 1}))
@@ -78,7 +78,7 @@ final class ForgedPackets {
         };
     }
 
-    /** A member that isn't there. */
+    /** An alive message for a member that does not exist. */
     byte[] newcomer(String cluster) {
         String id = "forged-" + random.nextInt(1_000);
         byte[] address = {4, (byte) random.nextInt(256), (byte) random.nextInt(256), 127, 0, 0, 1};
@@ -93,7 +93,7 @@ final class ForgedPackets {
                 .array();
     }
 
-    /** Broken off, with bytes changed, with lengths that can't be. */
+    /** Truncates a packet or corrupts its bytes, including length fields. */
     byte[] broken(byte[] packet) {
         byte[] bytes = packet.clone();
         int mutations = 1 + random.nextInt(MUTATIONS_MAX);
@@ -120,7 +120,7 @@ final class ForgedPackets {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Bytes in the order in which they are added, in the form of membership's messages. */
+    /** A writer for the gossip wire format. */
     private static final class Bytes {
 
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -28,11 +28,11 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TException;
 
 /**
- * Sends mutated, random and broken-off messages to a node, and checks every second that a good client is answered as
- * before.
+ * Sends mutated, random and truncated Thrift messages to a node, and checks every second that a valid client still gets
+ * the same response.
  *
- * <p>{@code --minutes M --seed S --target HOST:PORT|self}; {@code self} is a server of its own in this process, whose
- * buffers, connections and calls are counted as well. Ends with 1 where anything was amiss.
+ * <p>Options: {@code --minutes M --seed S --target HOST:PORT|self}. {@code self} starts an in-process server, which is
+ * also checked for leaked buffers, connections and calls. Exits with 1 if a check fails.
  */
 public final class FrameFuzz {
 
@@ -54,9 +54,9 @@ public final class FrameFuzz {
     }
 
     /**
-     * What a run came to.
+     * The result of a run.
      *
-     * @param findings what was amiss; empty where nothing was
+     * @param findings the problems found, if any
      */
     record Report(long seed, long messages, long goodCalls, List<String> findings) {
 
@@ -65,9 +65,9 @@ public final class FrameFuzz {
         }
 
         void print(PrintStream out) {
-            out.printf("seed %d: %d hostile messages, %d good calls between them%n", seed, messages, goodCalls);
-            findings.forEach(finding -> out.println("amiss: " + finding));
-            out.println(findings.isEmpty() ? "nothing amiss" : findings.size() + " findings");
+            out.printf("seed %d: %d fuzzed messages, %d valid calls%n", seed, messages, goodCalls);
+            findings.forEach(finding -> out.println("problem: " + finding));
+            out.println(findings.isEmpty() ? "no problems found" : findings.size() + " findings");
         }
     }
 
@@ -101,7 +101,7 @@ public final class FrameFuzz {
         return Optional.empty();
     }
 
-    /** Fuzzes a server of its own, which has to be as it was when all connections are gone. */
+    /** Fuzzes an in-process server and checks that it leaks nothing once all connections have closed. */
     static Report self(long seed, BooleanSupplier goesOn, LongSupplier nanoTicker)
             throws IOException, TException, InterruptedException {
         try (EventLoops loops = EventLoops.start("fuzzed", 1, nanoTicker);
@@ -117,7 +117,7 @@ public final class FrameFuzz {
                 Thread.onSpinWait();
             }
             if (server.stats().connectionsOpen() > 0 || server.stats().callsInFlight() > 0) {
-                fuzz.findings.add("left behind: " + server.stats());
+                fuzz.findings.add("leaked connections or calls: " + server.stats());
             }
             if (BufferLeaks.count() > 0) {
                 fuzz.findings.add(BufferLeaks.count() + " buffers leaked");
@@ -126,7 +126,7 @@ public final class FrameFuzz {
         }
     }
 
-    /** Every method, with an answer at once. */
+    /** A service whose methods respond immediately. */
     private static RpcService answers() {
         NodeStatus status = new NodeStatus("fuzzed", "1", true, 1, 2, 3, "4", 5);
         Discovery.status_result answer = new Discovery.status_result();
@@ -177,7 +177,7 @@ public final class FrameFuzz {
         return CompletableFuture.completedFuture(result);
     }
 
-    /** Sends hostile messages as long as it goes on. */
+    /** Sends fuzzed messages while the condition holds. */
     Report run(BooleanSupplier goesOn) throws TException, InterruptedException {
         SplittableRandom random = new SplittableRandom(seed);
         FuzzFrames frames = new FuzzFrames(random);
@@ -196,7 +196,7 @@ public final class FrameFuzz {
             }
             check(good, asBefore);
         } catch (IOException | CompletionException e) {
-            findings.add("the target does not serve any more: " + e);
+            findings.add("the target stopped responding: " + e);
         }
         return new Report(seed, sent.get(), goodCalls.get(), findings);
     }
@@ -215,11 +215,11 @@ public final class FrameFuzz {
         String now = identity(good);
         goodCalls.incrementAndGet();
         if (!now.equals(asBefore)) {
-            findings.add("a good client was answered " + now + " instead of " + asBefore);
+            findings.add("a valid call returned " + now + ", expected " + asBefore);
         }
     }
 
-    /** What a node says of itself and keeps saying. */
+    /** The fields of a node's status that must not change. */
     private static String identity(RpcClient good) {
         NodeStatus status = good.call(
                         "status", new Discovery.status_args(), Discovery.status_result::new, GOOD_CALL_DEADLINE)

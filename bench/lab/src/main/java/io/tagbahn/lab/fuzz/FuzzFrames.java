@@ -31,7 +31,7 @@ import org.apache.thrift.protocol.TMessageType;
 import org.apache.thrift.protocol.TProtocol;
 import org.apache.thrift.transport.TMemoryBuffer;
 
-/** Valid messages of every method in every form of Thrift, and what can be made of them. */
+/** Generates valid Thrift messages (binary and compact, framed and unframed) and mutations of them. */
 final class FuzzFrames {
 
     private static final int LENGTH_BYTES = 4;
@@ -106,7 +106,7 @@ final class FuzzFrames {
         return bytes;
     }
 
-    /** A valid message with a few things wrong in it. */
+    /** A valid message with a few mutations. */
     byte[] mutant() {
         byte[] bytes = valid().clone();
         int mutations = 1 + random.nextInt(MUTATIONS_MAX);

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Requests of HTTP that were good ones of every kind, before their targets, heads or bodies were spoilt. */
+/** Generates HTTP requests by mutating the target, headers or body of valid ones. */
 final class FuzzRequests {
 
     private static final String JSON = "application/json";
@@ -69,7 +69,7 @@ final class FuzzRequests {
         this.random = random;
     }
 
-    /** One part of it is spoilt, so that most get past the others; or else its bytes anywhere. */
+    /** Mutates one part of a request, so that it passes validation of the others, or mutates bytes anywhere. */
     byte[] next() {
         Request good = oneOf(GOOD);
         int part = random.nextInt(5);

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.random.RandomGenerator;
 
-/** Sends hostile bytes in the manners of bad peers: at once, in pieces, half-closed, or left hanging. */
+/** Sends bytes like a misbehaving peer: at once, in fragments, with a half-close, or leaving the connection open. */
 final class FuzzSocket implements AutoCloseable {
 
     private static final int HANGING_MAX = 100;
@@ -26,9 +26,9 @@ final class FuzzSocket implements AutoCloseable {
     }
 
     /**
-     * Opens a connection and sends.
+     * Opens a connection and sends the bytes.
      *
-     * @throws IOException if the target takes no connections; that it closes one is its right
+     * @throws IOException if the target does not accept the connection; closing it later is allowed
      */
     void send(byte[] bytes) throws IOException {
         Socket socket = new Socket();
@@ -55,7 +55,7 @@ final class FuzzSocket implements AutoCloseable {
                 assert unused <= sink.length;
             }
         } catch (IOException e) {
-            // Closed by the target, or silent: both are allowed.
+            // The target may close the connection or not respond.
             hang = false;
         }
         if (!hang) {

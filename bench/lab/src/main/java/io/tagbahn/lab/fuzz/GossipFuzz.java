@@ -33,13 +33,13 @@ import javax.net.ssl.SSLEngine;
 import org.apache.thrift.TBase;
 
 /**
- * Sends hostile bytes to the ports for members of a running cluster, datagrams and connections, and checks every second
- * through each node that all members are alive and that all lookups are right.
+ * Fuzzes the UDP and TCP peer ports of a running cluster. Checks every second on each node that all members are alive
+ * and lookups are correct.
  *
- * <p>{@code --nodes HOST:PORT,... --keys yes|no --minutes M --seed S}: public addresses; members listen at the port
- * above. With keys, well-formed packets are forged of all kinds, under the cluster's name. Without, whoever can send
- * packets is a member by design: then leaves and newcomers are forged under another name only, and a member may be
- * suspected until it refutes. Ends with 1 where anything was amiss.
+ * <p>Options: {@code --nodes HOST:PORT,... --keys yes|no --minutes M --seed S}. The addresses are the public ones; the
+ * peer port is one higher. With keys, every kind of packet is forged under the cluster's name. Without keys, any sender
+ * is trusted by design, so leaves and joins are forged only under another cluster name, and a member may be suspected
+ * until it refutes. Exits with 1 if a check fails.
  */
 public final class GossipFuzz {
 
@@ -48,7 +48,7 @@ public final class GossipFuzz {
     private static final Duration LEASE = Duration.ofMinutes(5);
     private static final int BURST = 20;
 
-    /** So that the nodes, and not this one, have the processors: 2,000 datagrams a second. */
+    /** Limits the rate to 2,000 datagrams per second, which leaves the CPU to the nodes. */
     private static final long PAUSE_NANOS = 10_000_000;
 
     private static final int TAGS = 30;
@@ -94,8 +94,8 @@ public final class GossipFuzz {
                 nodes.size(),
                 fuzz.suspected,
                 fuzz.fewCopies);
-        fuzz.findings.forEach(finding -> System.out.println("amiss: " + finding));
-        System.out.println(fuzz.findings.isEmpty() ? "nothing amiss" : fuzz.findings.size() + " findings");
+        fuzz.findings.forEach(finding -> System.out.println("problem: " + finding));
+        System.out.println(fuzz.findings.isEmpty() ? "no problems found" : fuzz.findings.size() + " findings");
         System.exit(fuzz.findings.isEmpty() ? 0 : 1);
     }
 
@@ -137,7 +137,7 @@ public final class GossipFuzz {
             }
             check();
         } catch (IOException | CompletionException e) {
-            findings.add("a node does not serve any more: " + e);
+            findings.add("a node stopped responding: " + e);
         }
     }
 
@@ -168,7 +168,7 @@ public final class GossipFuzz {
             case 5 -> counted("streams with a huge length", new byte[] {0x7f, -1, -1, -1, -128, 1, 0, 1});
             case 6 ->
                 counted("streams with HTTP", "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            default -> counted("streams that say nothing", new byte[0]);
+            default -> counted("empty streams", new byte[0]);
         };
     }
 
@@ -189,7 +189,7 @@ public final class GossipFuzz {
         return bytes;
     }
 
-    // ------------------------------------------------------------ what has to stay as it is
+    // ------------------------------------------------------------ checks
 
     private void register() {
         List<String> tags = new ArrayList<>();
@@ -201,9 +201,9 @@ public final class GossipFuzz {
         RpcClient node = clients.get(random.nextInt(clients.size()));
         Discovery.advertise_result result =
                 call(node, "advertise", new Discovery.advertise_args(query), Discovery.advertise_result::new);
-        WireErrors.error(result).ifPresent(error -> findings.add("a registration is refused: " + error));
+        WireErrors.error(result).ifPresent(error -> findings.add("a registration was rejected: " + error));
         if (result.isSetSuccess() && result.getSuccess().getCopiesMade() < Math.min(3, nodes.size())) {
-            fewCopies++; // and says so, as where a node has no time to answer
+            fewCopies++; // not a failure: a replica may be too busy, and the response reports it
         }
     }
 
@@ -216,11 +216,11 @@ public final class GossipFuzz {
                 if (member.getState() == MemberState.ALIVE) {
                     alive++;
                 } else if (member.getState() == MemberState.SUSPECT) {
-                    // Forged where there are no keys; a machine without time for its nodes does it as well.
+                    // Expected from forged packets without keys, or on an overloaded machine.
                     suspected++;
                     alive++;
                 } else {
-                    findings.add(nodes.get(i) + " holds " + member.getId() + " " + member.getState());
+                    findings.add(nodes.get(i) + " lists " + member.getId() + " as " + member.getState());
                 }
             }
             if (alive != nodes.size()) {
@@ -245,7 +245,7 @@ public final class GossipFuzz {
                                     .size()
                             != 1
                     || result.getSuccess().isDegraded()) {
-                findings.add(address + " answers " + result + " for " + tag);
+                findings.add(address + " returned " + result + " for " + tag);
             }
         }
     }

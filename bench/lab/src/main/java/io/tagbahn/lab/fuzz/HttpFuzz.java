@@ -27,11 +27,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Sends {@linkplain FuzzRequests hostile requests} to the HTTP port of a node in a process of its own with a small heap, beside
- * readers that take none of their answers. Meanwhile good callers ask over HTTP and Thrift.
+ * Sends {@linkplain FuzzRequests fuzzed requests} to the HTTP port of a node process with a small heap, along with
+ * clients that never read their responses. Valid HTTP and Thrift calls run concurrently.
  *
- * <p>{@code HttpFuzz [REQUESTS [SEED]]}. Ends with 1 where a good call failed, the node answered 500 or logged an error, or
- * its heap has grown by more than 64 MiB.
+ * <p>Usage: {@code HttpFuzz [REQUESTS [SEED]]}. Exits with 1 if a valid call fails, the node returns 500 or logs an
+ * error, or its heap grows by more than 64 MiB.
  */
 public final class HttpFuzz {
 
@@ -41,10 +41,10 @@ public final class HttpFuzz {
     private static final long GROWTH_BYTES_MAX = 64L << 20;
     private static final long GOOD_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Before good callers begin: in its first seconds a node is overloaded by so many of any kind, and tells all to wait. */
+    /** Requests sent before the valid calls start. A cold node sheds all kinds of request at this rate. */
     private static final int WARMING = 3_000;
 
-    /** It is what the requests hold that is tried here; their number is for the measurement of overload. */
+    /** Paces the requests: this tests their content, not overload. */
     private static final long HOSTILE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final JavaProcess node;
@@ -75,10 +75,10 @@ public final class HttpFuzz {
         Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
                 .filter(line -> line.contains(" ERROR "))
                 .forEach(findings::add);
-        findings.stream().limit(20).forEach(finding -> System.out.println("amiss: " + finding));
+        findings.stream().limit(20).forEach(finding -> System.out.println("problem: " + finding));
         System.out.println(
                 findings.isEmpty()
-                        ? "nothing amiss"
+                        ? "no problems found"
                         : findings.size() + " findings with seed " + seed + "; see " + log);
         System.exit(findings.isEmpty() ? 0 : 1);
     }
@@ -134,7 +134,7 @@ public final class HttpFuzz {
         }
     }
 
-    /** While the connections that were left hanging are still open. */
+    /** Checks the node while the stalled connections are still open. */
     private void judge(long heapBefore) throws IOException {
         long heapAfter = Long.parseLong(asked(ClusteredNode.HEAP));
         List<String> answers = Arrays.stream(asked(ClusteredNode.COUNTERS).split(" ", -1))
@@ -142,14 +142,14 @@ public final class HttpFuzz {
                 .map(counter -> counter.substring("http.answers.".length()))
                 .toList();
         System.out.printf(
-                "answers by status %s; heap %d MiB before, %d after%n", answers, heapBefore >> 20, heapAfter >> 20);
+                "responses by status %s; heap %d MiB before, %d after%n", answers, heapBefore >> 20, heapAfter >> 20);
         answers.stream().filter(count -> count.startsWith("500=")).forEach(this::found);
         if (heapAfter - heapBefore > GROWTH_BYTES_MAX) {
-            found("the heap has grown");
+            found("the heap grew by more than " + (GROWTH_BYTES_MAX >> 20) + " MiB");
         }
     }
 
-    /** Asks for megabytes, and reads none. */
+    /** Requests megabytes of responses and never reads them. */
     private Socket slowReader() throws IOException {
         Socket socket = new Socket(http.getAddress(), http.getPort());
         String request = "GET /v1/openapi.json HTTP/1.1\r\nhost: localhost\r\n\r\n";
@@ -157,7 +157,7 @@ public final class HttpFuzz {
         return socket;
     }
 
-    /** Calls again and again on a thread of its own, until it is over; tells then how that went. */
+    /** Repeats a call on its own thread until the run ends, then returns a latency summary. */
     private CompletableFuture<String> calling(String protocol, Callable<String> call) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -168,7 +168,7 @@ public final class HttpFuzz {
                         nanos.recordValueWithExpectedInterval(System.nanoTime() - startNanos, GOOD_EVERY_NANOS);
                         LockSupport.parkNanos(GOOD_EVERY_NANOS);
                     } while (!over.get());
-                    return "good calls over %s: %d, p50 %.1f ms, p99 %.1f ms"
+                    return "valid calls over %s: %d, p50 %.1f ms, p99 %.1f ms"
                             .formatted(
                                     protocol,
                                     nanos.getTotalCount(),
@@ -182,10 +182,10 @@ public final class HttpFuzz {
         try {
             String answer = call.call();
             if (!answer.contains(HOST)) {
-                found("a good call over " + protocol + " was answered " + answer);
+                found("a valid call over " + protocol + " returned " + answer);
             }
         } catch (Exception e) {
-            found("a good call over " + protocol + " failed: " + e);
+            found("a valid call over " + protocol + " failed: " + e);
         }
     }
 

@@ -30,10 +30,10 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 
 /**
- * Sends a node tags that are broken in all manners: each must be refused by its place, or be found afterwards under the
- * spelling in which it was sent and under its canonical one; and a good tag must be found as before throughout.
+ * Registers mutated tags on a node. Each must either be rejected with an error that names its field, or be found under
+ * both its original and its canonical spelling. A valid tag must be found throughout.
  *
- * <p>Arguments: HOST:PORT of a node, minutes (10), seed (1). Ends with 1 where the node does otherwise.
+ * <p>Arguments: a node's HOST:PORT, minutes (10), seed (1). Exits with 1 if a check fails.
  */
 public final class TagFuzz {
 
@@ -132,7 +132,7 @@ public final class TagFuzz {
                 System.exit(1);
             }
             System.out.printf(
-                    "seed %d: %,d tags accepted and found, %,d refused by their place, nothing amiss%n",
+                    "seed %d: %,d tags accepted and found, %,d correctly rejected, no problems found%n",
                     seed, fuzz.accepted, fuzz.refused);
         }
     }
@@ -146,14 +146,14 @@ public final class TagFuzz {
     }
 
     private void run(long endNanos) throws Exception {
-        expect(register("good", GOOD_TAG).isEmpty(), GOOD_TAG, "is refused");
+        expect(register("good", GOOD_TAG).isEmpty(), GOOD_TAG, "was rejected");
         for (long i = 0; System.nanoTime() - endNanos < 0; i++) {
             String text = broken();
             if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
                 attempt(text);
             }
             if (i % GOOD_EVERY == 0) {
-                expect(register("good", GOOD_TAG).isEmpty(), GOOD_TAG, "is refused");
+                expect(register("good", GOOD_TAG).isEmpty(), GOOD_TAG, "was rejected");
                 expect(found(GOOD_TAG), GOOD_TAG, "is no longer found");
             }
         }
@@ -165,11 +165,11 @@ public final class TagFuzz {
         if (error.isPresent()) {
             boolean placed =
                     error.get() instanceof InvalidArgument e && e.field().equals("serviceTags[0]");
-            expect(placed, text, "is refused with " + error.get());
-            expect(spelling.isEmpty(), text, "is refused, though it is a tag: " + error.get());
+            expect(placed, text, "was rejected with an unexpected error: " + error.get());
+            expect(spelling.isEmpty(), text, "is a valid tag but was rejected: " + error.get());
             refused++;
         } else {
-            expect(spelling.isPresent(), text, "is accepted, though it is no tag");
+            expect(spelling.isPresent(), text, "is not a valid tag but was accepted");
             expect(found(text), text, "is not found under the spelling that was sent");
             expect(found(spelling.orElseThrow()), text, "is not found under its canonical spelling");
             accepted++;

@@ -26,10 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/**
- * A node in a process of its own and, beside it in the same process, its {@linkplain EchoAnswers echo}; tells how much
- * memory it takes.
- */
+/** A process that runs a node and its {@linkplain EchoAnswers echo}, and reports its memory use. */
 final class BenchedNode implements AutoCloseable {
 
     private final JavaProcess process;
@@ -47,7 +44,7 @@ final class BenchedNode implements AutoCloseable {
         return start(jvmArguments, threads, dataDirectory, Map.of());
     }
 
-    /** Starts the process; the node has these settings besides. */
+    /** Starts the process with additional node settings. */
     static BenchedNode start(List<String> jvmArguments, int threads, Path dataDirectory, Map<String, String> settings)
             throws IOException {
         List<String> arguments = new ArrayList<>(List.of(Integer.toString(threads), dataDirectory.toString()));
@@ -65,18 +62,18 @@ final class BenchedNode implements AutoCloseable {
         return echo;
     }
 
-    /** Bytes of heap that are in use after a collection, which is made now. */
+    /** Runs a garbage collection and returns the heap in use. */
     long heapBytes() throws IOException {
         process.say("heap");
         return Long.parseLong(process.answer());
     }
 
-    /** Processor time of the process since its start, its compiler's included; zero where the machine doesn't say. */
+    /** CPU time of the process, including JIT compilation; zero if the OS does not report it. */
     Duration cpu() {
         return JavaProcess.cpu(process.pid());
     }
 
-    /** Memory of the process; absent where the machine doesn't say. */
+    /** Resident memory of the process; empty if the OS does not report it. */
     OptionalLong residentBytes() throws IOException {
         return JavaProcess.residentBytes(process.pid());
     }
@@ -86,7 +83,7 @@ final class BenchedNode implements AutoCloseable {
         process.close();
     }
 
-    /** The other process: answers each line with the bytes of its heap, and ends with its input. */
+    /** Entry point of the child process. Prints its heap use for each input line, and exits when the input closes. */
     public static void main(String[] args) throws IOException {
         int threads = Integer.parseInt(args[0]);
         Path data = Files.createDirectories(Path.of(args[1]));

@@ -36,11 +36,10 @@ import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 
 /**
- * Measures a cluster of processes against the echo of one of them, one call at a time through each node in turn:
- * registering the 1,000 triples, asking for 100 of them, listing all names.
+ * Compares a cluster with an echo server, using sequential calls to each node in turn: registering 1,000 triples,
+ * looking up 100 of them, and listing all names.
  *
- * <p>Arguments, all optional and in this order: nodes (5), calls that are counted (20), calls before that (300), then
- * numbers of replicas (1 5 10).
+ * <p>Optional arguments, in order: nodes (5), measured calls (20), warm-up calls (300), replica counts (1 5 10).
  */
 public final class ClusterBench {
 
@@ -160,7 +159,7 @@ public final class ClusterBench {
         Discovery.tagDiscover_result found =
                 call(nodes.get(0), "tagDiscover", hundred, Discovery.tagDiscover_result::new);
         if (found.getSuccess() == null || found.getSuccess().getPeersSize() != TAGS_PER_CALL) {
-            throw new IllegalStateException("found " + found);
+            throw new IllegalStateException("unexpected lookup result: " + found);
         }
         prime(EchoAnswers.PRIME + "tagDiscover", found);
         compare("tagDiscover of " + TAGS_PER_CALL, "tagDiscover", () -> hundred, Discovery.tagDiscover_result::new);
@@ -198,7 +197,8 @@ public final class ClusterBench {
         Arrays.sort(ofNodes);
         Arrays.sort(ofEcho);
         out.printf(
-                "  %s: median of %d %.2f ms, worst %.2f ms; echo %.2f ms, worst %.2f ms; CPU of all nodes a call %.1f ms%n",
+                "  %s: median of %d %.2f ms, worst %.2f ms; echo %.2f ms, worst "
+                        + "%.2f ms; CPU of all nodes per call %.1f ms%n",
                 what,
                 counted,
                 ofNodes[counted / 2] / 1e6,
@@ -208,7 +208,7 @@ public final class ClusterBench {
                 cpu.toNanos() / 1e6 / counted);
     }
 
-    /** Processor time that all nodes have had. */
+    /** Total CPU time of all nodes. */
     private Duration cpu() {
         return processes.stream().map(BenchedNode::cpu).reduce(Duration.ZERO, Duration::plus);
     }
@@ -220,7 +220,7 @@ public final class ClusterBench {
         return System.nanoTime() - startNanos;
     }
 
-    /** The same tags for another instance each time, which the cluster does not know yet. */
+    /** Builds a registration of the same tags with a new generation. */
     private Discovery.advertise_args advertise() {
         Instance instance = Instance.of(new ServiceName("bench"), HostPort.parse("10.0.0.1:8080"));
         RegisterRequest request = new RegisterRequest(

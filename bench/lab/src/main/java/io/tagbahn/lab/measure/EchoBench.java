@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Measures the floor: calls a second of a method that does nothing, and of bytes without a protocol.
+ * Measures the transport's limits: the throughput of a no-op Thrift method and of a raw byte echo.
  *
- * <p>Arguments, all optional and in this order: connections (16), calls in flight on each (64), event-loop threads (1,
- * shared by client and server), seconds for each run (5), runs (3).
+ * <p>Optional arguments, in order: connections (16), calls in flight per connection (64), event-loop threads (1, shared
+ * by client and server), seconds per run (5), runs (3).
  */
 public final class EchoBench {
 

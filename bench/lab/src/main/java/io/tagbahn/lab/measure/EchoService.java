@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A method that does nothing and answers what it was given, through the code that every call goes through.
+ * A Thrift method that returns its argument, through the normal RPC stack.
  *
- * <p>Its structs are those of {@code owners}: a text in, a list with that text out.
+ * <p>It reuses the structs of {@code owners}: a string in, a list with that string out.
  */
 public final class EchoService {
 
@@ -30,7 +30,7 @@ public final class EchoService {
                 .build();
     }
 
-    /** Calls it. */
+    /** Calls the method. */
     public static CompletionStage<Discovery.owners_result> call(RpcClient client, String text, Duration deadline) {
         Discovery.owners_args arguments = new Discovery.owners_args();
         arguments.setTag(text);

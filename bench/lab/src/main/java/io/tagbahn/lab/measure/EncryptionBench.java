@@ -24,11 +24,11 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.thrift.TBase;
 
 /**
- * Measures what encryption between nodes costs: the same calls at a cluster with keys and at one without, in turn, and
- * the sealing and opening of datagrams.
+ * Measures the cost of encryption between nodes: alternates the same calls between a cluster with keys and one without,
+ * then times datagram encryption and decryption.
  *
- * <p>Arguments: HOST:PORT of a node of a cluster without keys, the same of one with keys, rounds (200). Both clusters
- * run already, of as many nodes each.
+ * <p>Arguments: HOST:PORT of a node without keys, HOST:PORT of a node with keys, rounds (200). Both clusters must be
+ * running and have the same size.
  */
 public final class EncryptionBench {
 
@@ -54,7 +54,7 @@ public final class EncryptionBench {
             EncryptionBench plain = new EncryptionBench(plainNode);
             EncryptionBench keyed = new EncryptionBench(keyedNode);
             for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
-                // In turn, and the first one in turn as well: whatever else the machine does meets both.
+                // Alternate the order, so that background load affects both equally.
                 (round % 2 == 0 ? plain : keyed).round(round);
                 (round % 2 == 0 ? keyed : plain).round(round);
             }
@@ -92,7 +92,7 @@ public final class EncryptionBench {
                 call("tagDiscover", new Discovery.tagDiscover_args(asked), Discovery.tagDiscover_result::new);
         long lookedUp = System.nanoTime() - startNanos;
         if (!found.isSetSuccess() || found.getSuccess().getPeersSize() != TAGS_ASKED) {
-            throw new IllegalStateException("found " + found);
+            throw new IllegalStateException("unexpected lookup result: " + found);
         }
         LeaseRef lease = new LeaseRef(
                 granted.getSuccess().getInstanceId(), granted.getSuccess().getGeneration());
@@ -111,7 +111,7 @@ public final class EncryptionBench {
 
     private static void print(String what, List<Long> plain, List<Long> keyed) {
         System.out.printf(
-                "%s: median %.2f ms without keys, %.2f ms with; 90th percentile %.2f and %.2f ms; of %d each%n",
+                "%s: median %.2f ms without keys, %.2f ms with; 90th " + "percentile %.2f and %.2f ms; %d calls each%n",
                 what, millis(plain, 0.5), millis(keyed, 0.5), millis(plain, 0.9), millis(keyed, 0.9), plain.size());
     }
 
@@ -137,7 +137,7 @@ public final class EncryptionBench {
             long betweenNanos = System.nanoTime();
             for (byte[] each : sealed) {
                 if (receiver.open(each).isEmpty()) {
-                    throw new IllegalStateException("a packet was not opened");
+                    throw new IllegalStateException("cannot decrypt a packet");
                 }
             }
             sealNanos[round] = (double) (betweenNanos - startNanos) / PACKETS;
@@ -146,7 +146,7 @@ public final class EncryptionBench {
         Arrays.sort(sealNanos);
         Arrays.sort(openNanos);
         System.out.printf(
-                "a packet of %d bytes: sealed in %.1f us, opened in %.1f us (best of %d rounds)%n",
+                "a packet of %d bytes: encrypted in %.1f us, decrypted in %.1f us (best of %d rounds)%n",
                 bytes, sealNanos[0] / 1e3, openNanos[0] / 1e3, sealNanos.length);
     }
 

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 
-/** Readers of streams of events over HTTP, a connection each, that keep of an event no more than its token. */
-// Channels report what fails through their handlers: the futures that their methods answer say nothing new.
+/** Server-sent event clients, one connection each, that keep only the token of the latest event. */
+// Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class EventReaders implements AutoCloseable {
 
-    /** Connections that are opened at a time. */
+    /** Maximum number of concurrent connection attempts. */
     private static final int OPENING_MAX = 64;
 
-    /** What a node that has just started says to some of so many. */
+    /** A cold node sheds some of these requests. */
     private static final Pattern REFUSAL = Pattern.compile("HTTP/1.1 (429|503)");
 
     private static final byte LINE_END = '\n';
@@ -37,7 +37,7 @@ final class EventReaders implements AutoCloseable {
 
     private EventReaders() {}
 
-    /** Opens so many that watch the tags in turn; the first event of each may be still to come. */
+    /** Opens streams, assigning the tags round-robin. Does not wait for their first events. */
     static EventReaders open(EventLoops loops, InetSocketAddress http, List<String> tags, int count) {
         EventReaders all = new EventReaders();
         List<ChannelFuture> opening = new ArrayList<>();
@@ -66,24 +66,24 @@ final class EventReaders implements AutoCloseable {
         return all;
     }
 
-    /** Events that have come, all readers together. */
+    /** The total number of events received. */
     long events() {
         return events.sum();
     }
 
-    /** Readers whose last event is not that of this token, of those that watch this tag. */
+    /** The number of readers of a tag whose latest event does not have this token. */
     long behind(String tag, String token) {
         return readers.stream()
                 .filter(reader -> reader.tag.equals(tag) && !reader.token.equals(token))
                 .count();
     }
 
-    /** Readers that have had no event. */
+    /** The number of readers that have not received an event. */
     long waiting() {
         return readers.stream().filter(reader -> reader.token.isEmpty()).count();
     }
 
-    /** Readers whose connections have ended. */
+    /** The number of readers whose connection has closed. */
     long ended() {
         return readers.stream().filter(reader -> !reader.channel.isOpen()).count();
     }
@@ -98,10 +98,10 @@ final class EventReaders implements AutoCloseable {
         private final String tag;
         private final StringBuilder line = new StringBuilder();
         private boolean isBegun;
-        /** Whether the line that is being read names the token of an event. */
+        /** Whether the current line is an event's {@code id:} field. */
         private boolean isId;
 
-        @SuppressWarnings("NullAway.Init") // set before anything else is done with it
+        @SuppressWarnings("NullAway.Init") // set right after connect(), before first use
         private Channel channel;
 
         private volatile String token = "";
@@ -132,7 +132,7 @@ final class EventReaders implements AutoCloseable {
             while (bytes.isReadable()) {
                 if (!isBegun) {
                     isBegun = true;
-                    // No header and no length of a chunk begins like this.
+                    // No header or chunk size starts with this letter.
                     isId = bytes.getByte(bytes.readerIndex()) == 'i';
                     line.setLength(0);
                 }

@@ -60,16 +60,15 @@ import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * A node in a process of its own, without and with streams of events over HTTP in turn: what its health, its metrics,
- * lookups and registrations take.
+ * Measures how HTTP event streams affect the latency of a node's health endpoint, metrics, lookups and registrations.
  *
  * <pre>bench/run HttpStreams --streams 2000 --services 20 --changes 200 --rounds 1 --seconds 60</pre>
  *
- * <p>Each round has a part without streams and one with them, of so many seconds, for each load in {@code --lookups}: a rate,
- * {@code closed} for as many as are answered, or a share of that such as {@code 25%}. {@code --echo yes} adds the floor: the
- * same lookups at an echo, which shares nothing with the node but the machine. {@code --sparql yes} has a heavy query in
- * SPARQL under way as long as there are streams, and reads metrics only then; {@code --scrapes} is how often a second they are
- * read, {@code --jvm} what the node's JVM is told besides, and {@code --set} settings of the node as {@code key=value}.
+ * <p>Each round runs for {@code --seconds} without streams and again with them, for each load in {@code --lookups}: a
+ * rate, {@code closed} for a closed loop, or a fraction of its throughput such as {@code 25%}. {@code --echo yes} adds
+ * a baseline: the same lookups against an echo server in another process. {@code --sparql yes} runs an expensive SPARQL
+ * query while the streams are open, and scrapes metrics only then. {@code --scrapes} sets scrapes per second,
+ * {@code --jvm} adds JVM arguments for the node, and {@code --set} adds settings as {@code key=value}.
  */
 public final class HttpStreams implements AutoCloseable {
 
@@ -77,12 +76,14 @@ public final class HttpStreams implements AutoCloseable {
     private static final int WARM_ROUNDS = 4;
     private static final int WARM_PER_SECOND = 15_000;
 
-    /** What comes once a second would be compiled in an hour, all through the measurement: it is warmed up so much faster. */
+    /**
+     * Rate multiplier during warm-up. Code that runs once a second would otherwise be compiled during the measurement.
+     */
     private static final int WARM_TIMES = 15;
 
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
-    /** Not measured: the first collections after so many connections were opened copy all of them. */
+    /** Not measured: the first collections after opening the connections copy all their objects. */
     private static final Duration SETTLING = Duration.ofSeconds(4);
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -90,7 +91,7 @@ public final class HttpStreams implements AutoCloseable {
     private static final Duration LEASE = Duration.ofHours(1);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Joins that no index shortens: it works until its time is over. */
+    /** Cross joins that no index helps with, so the query runs until its deadline. */
     private static final String HEAVY =
             "SELECT (COUNT(*) AS ?n) { ?a ?b ?c . ?d ?e ?f . ?g ?h ?i . FILTER (?a != ?d && ?d != ?g) }";
 
@@ -108,9 +109,9 @@ public final class HttpStreams implements AutoCloseable {
     }
 
     /**
-     * Lookups at a rate, or else as many as are answered.
+     * Lookups at a fixed rate, or in a closed loop if there is none.
      *
-     * @param othersTimes how many times as often as usual all else is asked for
+     * @param othersTimes the rate multiplier for all other requests
      */
     private record Load(boolean onEcho, OptionalDouble perSecond, int othersTimes) {
 
@@ -171,7 +172,7 @@ public final class HttpStreams implements AutoCloseable {
                 HttpStreams bench = new HttpStreams(options, node, echo)) {
             bench.run();
         }
-        System.exit(0); // the client of HTTP has threads that nobody ends
+        System.exit(0); // the HTTP client's threads cannot be stopped
     }
 
     private static JavaProcess node(Map<String, String> options) throws IOException {
@@ -243,7 +244,7 @@ public final class HttpStreams implements AutoCloseable {
         Map<Asked, Histogram> busy = new EnumMap<>(Asked.class);
         double[] ratios = new double[rounds];
         for (int round = 0; round < rounds; round++) {
-            boolean isEven = round % 2 == 0; // what changes from minute to minute falls on both alike
+            boolean isEven = round % 2 == 0; // alternate the order, so that drift affects both equally
             Map<Asked, LoopOutcome> first = isEven ? loadAlone(length, load) : loadWithStreams(length, load);
             Map<Asked, LoopOutcome> second = isEven ? loadWithStreams(length, load) : loadAlone(length, load);
             Map<Asked, LoopOutcome> without = isEven ? first : second;
@@ -258,7 +259,7 @@ public final class HttpStreams implements AutoCloseable {
         for (Asked each : Asked.values()) {
             out.printf(
                     "%-14s without streams %s%n",
-                    each.words, quiet.containsKey(each) ? shown(of(quiet, each)) : "not asked for");
+                    each.words, quiet.containsKey(each) ? shown(of(quiet, each)) : "not measured");
             out.printf("%-14s with streams    %s%n", "", shown(of(busy, each)));
         }
         Arrays.sort(ratios);
@@ -302,7 +303,7 @@ public final class HttpStreams implements AutoCloseable {
         return nanos.getValueAtPercentile(percentile) / 1e6;
     }
 
-    /** What a heavy query is under way beside, is compared with a node that nobody reads the metrics of. */
+    /** Runs the baseline without streams. With {@code --sparql yes}, the baseline also has no scrapes. */
     private Map<Asked, LoopOutcome> loadAlone(Duration length, Load load) throws Exception {
         return load(length, load, !hasQuery());
     }
@@ -315,7 +316,7 @@ public final class HttpStreams implements AutoCloseable {
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<?> queried = CompletableFuture.completedFuture(null);
         try (EventReaders readers = EventReaders.open(readerLoops, http, services, number("--streams", 2_000))) {
-            await(() -> readers.waiting() == 0, "not all streams have begun");
+            await(() -> readers.waiting() == 0, "not all streams have started");
             AtomicInteger queries = new AtomicInteger();
             if (hasQuery()) {
                 queried = query(queries, over);
@@ -325,8 +326,8 @@ public final class HttpStreams implements AutoCloseable {
             Duration cpuBefore = JavaProcess.cpu(node.pid());
             Map<Asked, LoopOutcome> outcomes = load(length, load, true);
             out.printf(
-                    "%,.0f events/s, %d streams ended, %d queries in SPARQL over, CPU of the node %.2f, %d MiB"
-                            + " resident%n",
+                    "%,.0f events/s, %d streams closed, %d SPARQL queries finished, "
+                            + "node CPU %.2f cores, %d MiB resident%n",
                     (readers.events() - before) / (length.toNanos() / 1e9),
                     readers.ended(),
                     queries.get(),
@@ -340,13 +341,13 @@ public final class HttpStreams implements AutoCloseable {
         }
     }
 
-    /** Waits until all streams have told what is so now that nothing changes any more. */
+    /** Waits until every stream has delivered the final state. */
     private void converge(EventReaders readers) throws Exception {
         long beganNanos = System.nanoTime();
         await(
                 () -> services.stream().allMatch(service -> readers.behind(service, token(service)) == 0),
                 "streams are behind");
-        out.printf("all streams had told the last change after %.2f s%n", (System.nanoTime() - beganNanos) / 1e9);
+        out.printf("all streams delivered the last change after %.2f s%n", (System.nanoTime() - beganNanos) / 1e9);
     }
 
     private String token(String service) {
@@ -400,12 +401,12 @@ public final class HttpStreams implements AutoCloseable {
         return web.sendAsync(request(path), HttpResponse.BodyHandlers.discarding())
                 .thenAccept(response -> {
                     if (response.statusCode() != 200) {
-                        throw new IllegalStateException(path + " is answered with " + response.statusCode());
+                        throw new IllegalStateException(path + " returned " + response.statusCode());
                     }
                 });
     }
 
-    /** One after the other; each is given up at its deadline. */
+    /** Runs the expensive query repeatedly. Each run ends at its deadline. */
     private CompletableFuture<HttpResponse<Void>> query(AtomicInteger over, AtomicBoolean stop) {
         HttpRequest heavy = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.getPort() + "/v1/sparql?query="
                         + URLEncoder.encode(HEAVY, StandardCharsets.UTF_8)))
@@ -418,7 +419,7 @@ public final class HttpStreams implements AutoCloseable {
         });
     }
 
-    /** Registers the next instance of the next service anew, at another place than before. */
+    /** Re-registers the next instance with a new zone, so that its watchers see a change. */
     private CompletionStage<?> register() {
         int number = (int) generation.incrementAndGet();
         int service = number % services.size();

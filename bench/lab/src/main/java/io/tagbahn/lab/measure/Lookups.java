@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * The lookups of {@link io.tagbahn.bench.load.LoadBench} for other measurements: one tag of a thousand a call, over 16 connections, made by a
- * process that does nothing else. Each load goes to the node, or else to its echo.
+ * Runs the lookups of {@link io.tagbahn.bench.load.LoadBench} for other benchmarks: one of 1,000 tags per call, over 16
+ * connections, from a dedicated process, against a node or its echo.
  */
 final class Lookups implements AutoCloseable {
     private static final int CONNECTIONS = 16;
@@ -43,9 +43,9 @@ final class Lookups implements AutoCloseable {
     }
 
     /**
-     * Makes lookups for a while.
+     * Runs lookups for the given duration.
      *
-     * @param perSecond absent for as many as are answered, 16 in flight on each connection
+     * @param perSecond empty for a closed loop with 16 calls in flight per connection
      */
     LoopOutcome run(boolean onEcho, Duration length, OptionalDouble perSecond) throws IOException {
         process.begin(

@@ -41,11 +41,11 @@ import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 
 /**
- * The compiled matcher beside Jena's RDFS graph, over 100,000 tags and the DBpedia ontology: the same queries, the same
- * answers, and how long each takes.
+ * Compares the compiled matcher with Jena's RDFS graph on 100,000 tags and the DBpedia ontology. Checks that both
+ * return the same results, and times them.
  *
- * <p>The queries are those that both define. Tags are data to the RDFS graph, as in the thesis. It infers types and
- * properties by itself; for statements between classes it gives the subclasses, and is asked once for each of the object's.
+ * <p>Only queries that both support are used. As in the thesis, tags are data in the RDFS graph. The graph infers types
+ * and properties itself; a statement between classes takes one lookup per subclass of its object.
  */
 public final class MatchingBench {
 
@@ -67,12 +67,12 @@ public final class MatchingBench {
     private final List<Statement> tags = tags();
     private final List<List<TagPattern.Shape>> queries = queries();
 
-    /** Exits with 1 where an answer differs. */
+    /** Exits with 1 if any result differs. */
     public static void main(String[] args) {
         System.exit(new MatchingBench().run(System.out) ? 0 : 1);
     }
 
-    /** Whether all answers were equal. */
+    /** Returns whether all results were equal. */
     boolean run(PrintStream out) {
         long begun = System.nanoTime();
         Closure closure = Closure.of(List.of(
@@ -104,10 +104,10 @@ public final class MatchingBench {
                             query.spelling(), answer.size(), expected.size());
                 }
             }
-            out.printf("%s: %.1f matches a query%n", KINDS.get(kind), matches / (double) QUERIES);
+            out.printf("%s: %.1f matches per query%n", KINDS.get(kind), matches / (double) QUERIES);
             compare(out, queries.get(kind), index, rdfs, setup);
         }
-        out.printf("%d different answers%n", different);
+        out.printf("%d different results%n", different);
         return different == 0;
     }
 
@@ -177,7 +177,7 @@ public final class MatchingBench {
                 histogram.getMean() / 1e3);
     }
 
-    /** A tag as that graph would show it: with the type that was asked for in the place of a narrower one. */
+    /** Formats a match as the RDFS graph returns it, with the queried type in place of its subclass. */
     private static String asked(TagPattern.Shape query, Match match) {
         Statement statement = (Statement) Tag.parse(match.tag());
         Iri object = (Iri) (query.subject().isEmpty() ? query.object().orElseThrow() : statement.object());
@@ -195,7 +195,7 @@ public final class MatchingBench {
                 NodeFactory.createURI(((Iri) tag.object()).value()));
     }
 
-    /** In turn: what a thing is, how two things are related, and how things of two classes are related. */
+    /** Generates, in rotation: type assertions, relations between individuals, and relations between classes. */
     private List<Statement> tags() {
         List<Statement> all = new ArrayList<>();
         for (int i = 0; i < TAGS; i++) {
@@ -214,7 +214,7 @@ public final class MatchingBench {
         return all;
     }
 
-    /** Each like a tag that is there, or wider. */
+    /** Generates queries that equal or generalize an existing tag. */
     private List<List<TagPattern.Shape>> queries() {
         List<List<TagPattern.Shape>> all = new ArrayList<>();
         for (int kind = 0; kind < KINDS.size(); kind++) {
@@ -244,14 +244,14 @@ public final class MatchingBench {
         };
     }
 
-    /** A term or, half of the time, one that is a step above it. */
+    /** Returns the term or, half of the time, a direct parent. */
     private Iri wider(Iri term, Node relation) {
         List<Node> up = new ArrayList<>();
         vocabulary
                 .find(NodeFactory.createURI(term.value()), relation, Node.ANY)
                 .filterDrop(triple -> isReserved(triple.getObject()))
                 .forEachRemaining(triple -> up.add(triple.getObject()));
-        // Graphs list their triples in no order that could be relied on.
+        // Sort for reproducibility: graphs have no defined iteration order.
         up.sort(Comparator.comparing(Node::getURI));
         return up.isEmpty() || random.nextBoolean()
                 ? term
@@ -274,7 +274,10 @@ public final class MatchingBench {
         return iris.stream().map(NodeFactory::createURI).toList();
     }
 
-    /** The stated subclasses and subproperties; equivalence, which RDFS doesn't know, as one in either direction. */
+    /**
+     * The asserted subclass and subproperty triples. Equivalence, which RDFS lacks, becomes one triple in each
+     * direction.
+     */
     private static Graph hierarchy(byte[] document) {
         Graph hierarchy = GraphFactory.createDefaultGraph();
         graph(document).find().forEachRemaining(triple -> {

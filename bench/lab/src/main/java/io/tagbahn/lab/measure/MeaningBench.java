@@ -49,17 +49,17 @@ import org.HdrHistogram.Histogram;
 import org.apache.thrift.TBase;
 
 /**
- * Meaning on three nodes, each in a process of its own: putting ontologies while lookups go on, questions over many tags,
- * a client's own copy, and watches.
+ * Benchmarks semantic discovery on three node processes: ontology uploads during lookups, queries over many tags, a
+ * client-side {@code SemanticCopy}, and watches.
  *
  * <pre>bench/run MeaningBench --replicas 1 --tags 100000 --seconds 5 --ontologies ontology/src/test/resources/ontologies</pre>
  *
- * <p>{@code --before} is how long lookups go on before the first put, {@code --rounds} how often all is put, and removed
- * again before the next.
+ * <p>{@code --before} sets the seconds of lookups before the first upload. {@code --rounds} sets how often the
+ * ontologies are uploaded; they are removed between rounds.
  */
 public final class MeaningBench {
 
-    /** Enough for a document of 40 MB on three nodes that share two processors. */
+    /** Long enough for a 40 MB document on three nodes that share two cores. */
     static final Duration DEADLINE = Duration.ofMinutes(3);
 
     private static final int NODES = 3;
@@ -102,7 +102,7 @@ public final class MeaningBench {
             System.out.printf("%d nodes, replicas %d%n", NODES, replicas);
             new MeaningBench(options, nodes, System.out).run();
         }
-        System.exit(0); // watches that wait would keep it
+        System.exit(0); // pending watches would keep the JVM alive
     }
 
     private int number(String option, int otherwise) {
@@ -195,7 +195,7 @@ public final class MeaningBench {
                 long begun = System.nanoTime();
                 var receipt = client.ontologies().put(file);
                 out.printf(
-                        "put %s: %,d bytes, %,d triples, %,d concepts, in force on all nodes after %.2f s%n",
+                        "put %s: %,d bytes, %,d triples, %,d concepts, active on all nodes after %.2f s%n",
                         file.iri(),
                         file.document().length,
                         receipt.info().triples(),
@@ -210,7 +210,7 @@ public final class MeaningBench {
         void run() throws Exception;
     }
 
-    /** How long lookups take while something is done. */
+    /** Measures lookup latency while a task runs. */
     private Histogram whileProbed(EventLoops loops, Work work) throws Exception {
         AtomicBoolean over = new AtomicBoolean();
         Histogram lookups = new Histogram(HOUR_NANOS, 3);
@@ -227,11 +227,11 @@ public final class MeaningBench {
 
     private void printMemory(long heapBefore) throws IOException {
         out.printf(
-                "a node: heap %.1f MiB before, %.1f MiB after; its process %d MiB%n",
+                "first node: heap %.1f MiB before, %.1f MiB after; RSS %d MiB%n",
                 heapBefore / 1048576.0, nodes.heapBytes(0) / 1048576.0, nodes.residentBytes(0) >> 20);
     }
 
-    /** A lookup each millisecond, one at a time, at the first node. */
+    /** Sends sequential lookups to the first node, one millisecond apart. */
     private void probe(EventLoops loops, AtomicBoolean over, Histogram into) {
         try {
             RpcClient node = client(loops, addresses.get(0));
@@ -317,7 +317,7 @@ public final class MeaningBench {
         return queries;
     }
 
-    // ------------------------------------------------------------ questions
+    // ------------------------------------------------------------ queries
 
     private void query(EventLoops loops) throws Exception {
         List<Discovery.semanticDiscover_args> questions = queries(10).stream()
@@ -378,7 +378,7 @@ public final class MeaningBench {
         into.recordValue(System.nanoTime() - begun);
     }
 
-    // ------------------------------------------------------------ a client's own copy
+    // ------------------------------------------------------------ client-side copy
 
     private void copy(RegistryClient client) throws Exception {
         long begun = System.nanoTime();
@@ -398,9 +398,9 @@ public final class MeaningBench {
                 copy.discover(held.get(i % held.size()));
                 again.recordValue(System.nanoTime() - asked);
             }
-            out.printf("copy, first answer to a query: %s%n", summary(first));
+            out.printf("copy, first run of a query: %s%n", summary(first));
             out.printf(
-                    "copy, later answers: p50 %d, p99 %d, p99.9 %d ns%n",
+                    "copy, repeated queries: p50 %d, p99 %d, p99.9 %d ns%n",
                     again.getValueAtPercentile(50), again.getValueAtPercentile(99), again.getValueAtPercentile(99.9));
             visible(client, copy);
         }
@@ -418,6 +418,6 @@ public final class MeaningBench {
             }
             visible.recordValue(System.nanoTime() - answered);
         }
-        out.printf("from the answer of a registration to its tag in the copy: %s%n", summary(visible));
+        out.printf("from acknowledged registration to visible in the copy: %s%n", summary(visible));
     }
 }

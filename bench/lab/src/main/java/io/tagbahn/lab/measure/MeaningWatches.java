@@ -31,10 +31,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
-/** Watches on nodes whose instances change at a rate: what lookups take meanwhile, and how many answers watches are told. */
+/** Measures lookup latency and the rate of watch notifications while instances change at a fixed rate. */
 final class MeaningWatches {
 
-    /** Services of which each has one instance that changes again and again. */
+    /** The number of services, each with one instance that changes repeatedly. */
     private static final int CHANGING = 500;
 
     private static final int CHANGES_UNDER_WAY = 256;
@@ -60,12 +60,12 @@ final class MeaningWatches {
     }
 
     /**
-     * Measures and prints.
+     * Runs the benchmark and prints the results.
      *
-     * @param perSecond changes
-     * @param length of each part: without watches and with them
-     * @param meant what half of the watches ask for
-     * @param inTheEnd done while the watches still wait
+     * @param perSecond changes per second
+     * @param length the length of each phase: without and with watches
+     * @param meant the queries of the semantic half of the watches
+     * @param inTheEnd runs last, while the watches are still open
      */
     void run(int watches, int perSecond, Duration length, List<MatchQuery> meant, MeaningBench.Work inTheEnd)
             throws Exception {
@@ -87,7 +87,7 @@ final class MeaningWatches {
         Histogram busy = lookups(perSecond, length);
         out.printf("lookups with %,d changes/s, without watches: %s%n", perSecond, MeaningBench.summary(quiet));
         out.printf("lookups with %,d changes/s, %,d watches:    %s%n", perSecond, watches, MeaningBench.summary(busy));
-        out.printf("answers told to watches: %,.0f/s%n", told.get() / (double) length.toSeconds());
+        out.printf("watch notifications: %,.0f/s%n", told.get() / (double) length.toSeconds());
         inTheEnd.run();
         over.set(true);
         clients.forEach(RpcClient::close);
@@ -107,7 +107,7 @@ final class MeaningWatches {
                 });
     }
 
-    /** Lookups one at a time while instances change, at a rate. */
+    /** Times sequential lookups while instances change at the given rate. */
     private Histogram lookups(int perSecond, Duration length) throws Exception {
         RpcClient node = MeaningBench.client(loops, addresses.get(0));
         Histogram nanos = new Histogram(MeaningBench.HOUR_NANOS, 3);
@@ -130,7 +130,7 @@ final class MeaningWatches {
         return nanos;
     }
 
-    /** Instances change at a rate, as far as so many registrations under way allow; what was answered is counted. */
+    /** Changes instances at the given rate, with a limit on registrations in flight, and prints the achieved rate. */
     private void change(int perSecond, AtomicBoolean over) {
         long begun = System.nanoTime();
         long made = 0;

@@ -43,11 +43,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Measures one node in a process of its own against its echo, in one run: registering the 1,000 triples in one call,
- * asking for 100 tags in one call, and lookups of one tag under load.
+ * Compares a node process with its echo: registering 1,000 triples in one call, looking up 100 tags in one call, and
+ * single-tag lookups under load.
  *
- * <p>Arguments, all optional and in this order: connections (16), calls in flight on each (64), event-loop threads of
- * each side (1), seconds for each run under load (5).
+ * <p>Optional arguments, in order: connections (16), calls in flight per connection (64), event-loop threads per side
+ * (1), seconds per load run (5).
  */
 public final class NodeBench {
 
@@ -105,7 +105,7 @@ public final class NodeBench {
         }
     }
 
-    /** One call at a time: the median of ten, node and echo in turn. */
+    /** Times sequential calls, alternating node and echo, and prints the median of ten. */
     private void single() throws Exception {
         Discovery.advertise_args first = advertise();
         prime(EchoAnswers.PRIME + "advertise", call(node, "advertise", first, Discovery.advertise_result::new));
@@ -123,7 +123,7 @@ public final class NodeBench {
         Discovery.tagDiscover_args hundred = tagDiscover(triples.subList(0, TAGS_PER_CALL));
         Discovery.tagDiscover_result found = call(node, "tagDiscover", hundred, Discovery.tagDiscover_result::new);
         if (found.getSuccess().getPeersSize() != TAGS_PER_CALL) {
-            throw new IllegalStateException("found " + found);
+            throw new IllegalStateException("unexpected lookup result: " + found);
         }
         prime(EchoAnswers.PRIME + "tagDiscover", found);
         compare(
@@ -172,7 +172,7 @@ public final class NodeBench {
         return (nanos[(nanos.length - 1) / 2] + nanos[nanos.length / 2]) / 2e6;
     }
 
-    /** Lookups of one tag each, over many connections with many calls in flight; node and echo in turn. */
+    /** Runs single-tag lookups in a closed loop, alternating node and echo. */
     private void load(EventLoops loops, BenchedNode benched, int connections, int inFlight, Duration duration)
             throws Exception {
         prime(
@@ -187,7 +187,7 @@ public final class NodeBench {
             out.printf("its echo,               %d x %d: %s%n", connections, inFlight, ofEcho.summary());
         }
         Arrays.sort(ratios);
-        out.printf("share of the echo: median %.0f %%%n", 100 * ratios[LOAD_ROUNDS / 2]);
+        out.printf("throughput relative to the echo: median %.0f %%%n", 100 * ratios[LOAD_ROUNDS / 2]);
     }
 
     private LoopOutcome load(
@@ -218,12 +218,12 @@ public final class NodeBench {
         };
     }
 
-    /** About the bytes of the answer to a lookup, for the echo without a protocol. */
+    /** The approximate size of a lookup response, for the raw echo. */
     private int answerBytes() {
         return 200 + triples.get(0).spelling().length();
     }
 
-    /** A registration that the node does not know yet. */
+    /** Builds a registration with a new generation. */
     private Discovery.advertise_args advertise() {
         Instance instance = Instance.of(new ServiceName("bench"), HostPort.parse("10.0.0.1:8080"));
         RegisterRequest request = new RegisterRequest(

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Prints how evenly the ring shares keys among 10 to 1,000 nodes, and what moves when one joins or leaves, for several
- * numbers of virtual nodes.
+ * Prints how evenly the ring distributes keys among 10 to 1,000 nodes, and how many move on a join or leave, for
+ * several numbers of virtual nodes.
  */
 public final class RingBalance {
 
@@ -39,9 +39,10 @@ public final class RingBalance {
     }
 
     /**
-     * {@code share σ}, {@code share max}: of the ring, in relation to 1/n. {@code load σ}: of the keys held with three
-     * replicas, in relation to the mean. {@code join}, {@code leave}: keys whose first owner changes, in relation to
-     * 1/(n + 1) and 1/n, the mean over ten nodes and the worst of them.
+     * Prints the table. {@code share σ} and {@code share max} are a node's share of the ring relative to 1/n.
+     * {@code load σ} is the deviation of stored keys with three replicas, relative to the mean. {@code join} and
+     * {@code leave} are the keys whose first owner changes, relative to 1/(n + 1) and 1/n, as the mean and the worst of
+     * ten nodes.
      */
     static void print(PrintStream out, int[] nodes, int[] points) {
         out.println("points  nodes  share σ  share max  load σ (k=3)  join mean/worst  leave mean/worst"

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long a node takes from its command until it is ready, and a new client in a warm JVM until its first answer.
+ * Measures a node's time from launch to ready, and a new client's time to its first response in a warm JVM.
  *
  * <pre>bench/run StartBench cli/target/tagbahn/bin/tagbahn</pre>
  */
@@ -35,7 +35,7 @@ public final class StartBench {
             start(args[0], folder.resolve("node-" + i), ready, answered);
         }
         show("start to ready", ready);
-        show("connect to first answer", answered);
+        show("connect to first response", answered);
     }
 
     private static void start(String launcher, Path folder, Histogram ready, Histogram answered) throws IOException {
@@ -46,7 +46,7 @@ public final class StartBench {
         try (BufferedReader lines = node.inputReader(StandardCharsets.UTF_8)) {
             String line = lines.readLine();
             if (line == null || !line.startsWith(READY)) {
-                throw new IOException("the node did not start: does another one have the usual ports?");
+                throw new IOException("the node did not start; check that the default ports are free");
             }
             long readyNanos = System.nanoTime();
             ready.recordValue(readyNanos - startNanos);

@@ -32,11 +32,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node needs to hold many entries: bytes of heap for each, memory of the process, time to register them and to
- * list them all; checks that none is missing.
+ * Measures a node with many entries: heap per entry, resident memory, and the time to register and list them. Checks
+ * that no entry is missing.
  *
- * <p>{@code StoreScale [--entries 100000] [--tags-per-instance 100] [--jvm "-Xmx512m -XX:+UseSerialGC"]}. The node runs in
- * a process of its own, on loopback.
+ * <p>Usage: {@code StoreScale [--entries 100000] [--tags-per-instance 100] [--jvm "-Xmx512m -XX:+UseSerialGC"]}. The
+ * node runs in a separate process on loopback.
  */
 public final class StoreScale {
 
@@ -82,7 +82,7 @@ public final class StoreScale {
     }
 
     private void measure(BenchedNode node, RpcClient client) throws Exception {
-        out.printf("%d entries, %d tags an instance, node on java %s%n", entries, tagsPerInstance, jvm);
+        out.printf("%d entries, %d tags per instance, node on java %s%n", entries, tagsPerInstance, jvm);
         long emptyBytes = node.heapBytes();
         out.printf("empty: heap %.1f MiB, RSS %s MiB%n", mib(emptyBytes), text(node.residentBytes()));
         long begun = System.nanoTime();
@@ -117,7 +117,7 @@ public final class StoreScale {
                 + i % 997 + ">";
     }
 
-    /** The service name that goes with the instances is the one entry more. */
+    /** Registers all tags and returns their total size. The shared service name adds one more entry. */
     private long registerAll(RpcClient client) throws InterruptedException {
         Semaphore inFlight = new Semaphore(CALLS_IN_FLIGHT);
         AtomicInteger failed = new AtomicInteger();
@@ -175,10 +175,10 @@ public final class StoreScale {
             expected.add(tag(i));
         }
         expected.add("obras");
-        expected.sort(Comparator.naturalOrder()); // the same as the order of bytes, as all of it is ASCII
+        expected.sort(Comparator.naturalOrder()); // equals byte order, because all entries are ASCII
         if (!expected.equals(names)) {
             throw new IllegalStateException(names.size() + " entries listed, " + expected.size() + " expected");
         }
-        out.println("complete, each once, in order");
+        out.println("all entries listed once, in order");
     }
 }

@@ -47,7 +47,7 @@ final class CommitRunsTest {
     @Test
     void whatIsNotUnderstoodIsRefused() {
         assertThatThrownBy(() -> runs("--round", "5")).hasMessageContaining("--round");
-        assertThatThrownBy(() -> runs("--rounds", "21")).hasMessageContaining("1..20");
+        assertThatThrownBy(() -> runs("--rounds", "21")).hasMessageContaining("between 1 and 20");
         assertThatThrownBy(() -> runs("--rounds")).hasMessageContaining("--rounds");
         assertThatThrownBy(() -> CommitRuns.of(List.of("old"))).isInstanceOf(IllegalArgumentException.class);
     }

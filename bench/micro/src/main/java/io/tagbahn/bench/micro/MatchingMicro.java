@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Matching: questions to the compiled index of 100,000 tags over DBpedia's ontology, and the reading of a tag. */
+/** Benchmarks tag parsing, and queries on a compiled index of 100,000 tags over the DBpedia ontology. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -63,7 +63,7 @@ public class MatchingMicro {
         return index.match(queries.get(next++ % QUERIES));
     }
 
-    /** A tag from its text to its canonical spelling, as every registration has it done for each. */
+    /** Parses and canonicalizes a tag, as a registration does for each of its tags. */
     @Benchmark
     public Tag parseTag() {
         return Tag.parse(texts.get(next++ % TAGS));

@@ -18,11 +18,11 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs the micro-benchmarks, all or those whose names hold a pattern, with settings that take a few minutes for all.
+ * Runs all micro-benchmarks, or those whose names match a pattern. With the defaults, a full run takes a few minutes.
  *
  * <pre>bench/run Micro [PATTERN] [--json FILE] [--forks 2] [--warm-ups 3] [--iterations 5] [--millis 500] [--quiet yes]</pre>
  *
- * <p>{@code --json} keeps JMH's own JSON, with every time that was taken.
+ * <p>{@code --json} saves JMH's JSON output, with every sample.
  */
 public final class Micro {
 
@@ -43,7 +43,7 @@ public final class Micro {
         }
         Collection<RunResult> results = run(hasPattern ? args[0] : ".*", options);
         if (results.isEmpty()) {
-            System.err.println("no benchmark is called like " + args[0]);
+            System.err.println("no benchmark matches " + args[0]);
             System.exit(1);
         }
         results.forEach(result -> System.out.println(line(result)));

@@ -27,7 +27,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The store of a node: 1,000 instances with 100 tags each, shared by some. */
+/** Benchmarks a node's store with 1,000 instances of 100 overlapping tags each. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -75,7 +75,7 @@ public class StoreMicro {
         return next++ % INSTANCES;
     }
 
-    /** An instance with its 100 tags anew, in a newer generation. */
+    /** Replaces an instance and its 100 tags with a new generation. */
     @Benchmark
     public RegisterResult register() {
         int number = next();
@@ -91,7 +91,7 @@ public class StoreMicro {
         return store.heartbeat(List.of(new LeaseRef(id, generations[number])), NOW);
     }
 
-    /** The instances of a tag, five of them; answers how many they are. */
+    /** Visits the five instances of a tag and returns their count. */
     @Benchmark
     public int lookup() {
         int[] seen = {0};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Micro-benchmarks; those of what is package-private are in its package, as its tests are. */
+/** Micro-benchmarks. Those that need package-private access are in the package of the code they measure. */
 @NullMarked
 package io.tagbahn.bench.micro;
 

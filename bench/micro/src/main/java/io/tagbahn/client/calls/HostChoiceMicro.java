@@ -19,13 +19,13 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What a caller adds to a call: the choice of one of many hosts, and a whole guarded call of a function that does nothing. */
+/** Benchmarks a caller's overhead: host selection, and a complete guarded call of a no-op function. */
 @State(Scope.Thread)
 @BenchmarkMode({Mode.AverageTime, Mode.SampleTime})
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class HostChoiceMicro {
 
-    /** In three zones, of which the caller is in one. */
+    /** Spread over three zones, one of which is the caller's. */
     private static final int HOSTS = 1_000;
 
     private final CallerConfig config = CallerConfig.defaults().near(zone(1));
