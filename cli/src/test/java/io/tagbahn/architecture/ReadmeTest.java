@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README promises. */
+/** Checks the claims in the README. */
 final class ReadmeTest {
 
     private static final Path README = Path.of("..", "README.md");

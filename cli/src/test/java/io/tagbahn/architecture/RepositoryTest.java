@@ -19,7 +19,7 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The repository's files, looked over. */
+/** Lints the repository's files. */
 final class RepositoryTest {
 
     private static final Path ROOT = root();
@@ -111,7 +111,7 @@ final class RepositoryTest {
                 .toList();
     }
 
-    /** A folder's licences hold for what is in it, at whatever depth. */
+    /** A folder's licences apply to all files below it. */
     private static boolean hasLicences(Path file) {
         for (Path folder = file.getParent(); folder != null && !folder.equals(ROOT); folder = folder.getParent()) {
             if (Files.exists(folder.resolve("LICENCES.md")) || Files.exists(folder.resolve("LICENCE.md"))) {

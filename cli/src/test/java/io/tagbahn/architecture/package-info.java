@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What holds of the whole code: directions of dependencies, names, the repository's own form. */
+/** Repository-wide rules: dependency direction, names and file conventions. */
 @NullMarked
 package io.tagbahn.architecture;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What can be asked of a node, and what is said where none is there. */
+/** Query commands, and their errors when no node is reachable. */
 @Tag("new-jdk")
 final class AskingTest {
 

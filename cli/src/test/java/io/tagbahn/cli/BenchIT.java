@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The measurements as people start them, small: what they print, not how fast it is. */
+/** Runs small benchmarks from the command line and checks their output, not their speed. */
 @Tag("slow")
 final class BenchIT {
 
@@ -307,7 +307,7 @@ final class BenchIT {
         assertThat(outcome.err()).startsWith("tagbahn: ");
     }
 
-    /** The figures are not looked at, so none of the many JVMs needs its second compiler. */
+    /** Timings are not checked, so the many JVMs do not need the C2 compiler. */
     private TestingProcess started(String... arguments) {
         return TestingProcess.start(
                 folder, TestingProcess.script(), Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);

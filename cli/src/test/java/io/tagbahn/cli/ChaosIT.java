@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code bench chaos}: what may never happen, however slow the machine. */
+/** A short run of {@code bench chaos} that checks the invariants that hold however slow the machine is. */
 @Tag("slow")
 final class ChaosIT {
 
     private static final Duration RUN_MAX = Duration.ofMinutes(15);
 
-    /** Figures that have to be zero in every row that has them. */
+    /** Columns that must be zero in every row that has them. */
     private static final List<String> NEVER = List.of(
             "registrationsLost",
             "tagsMissingAfterwards",
@@ -73,7 +73,7 @@ final class ChaosIT {
             args.add(scenario);
         }
         try (TestingProcess chaos = TestingProcess.start(folder, args.toArray(String[]::new))) {
-            // 1 where times were not as hoped for, as on a busy machine.
+            // The exit code is 1 if timing targets were missed, as on a busy machine.
             assertThat(chaos.exitCode(RUN_MAX)).as(chaos.err()).isIn(0, 1);
             JsonObject document = JsonParser.parseString(chaos.out()).getAsJsonObject();
             assertThat(document.getAsJsonObject("machine").get("processors").getAsInt())

@@ -41,7 +41,7 @@ final class ClusterIT {
                     .toList();
             assertThat(nodes).hasSize(3).allMatch(line -> line.matches("node node-[123] [0-9]+ 127.0.0.1:[0-9]+"));
 
-            // As Ctrl-C in a terminal reaches them, beside the command.
+            // Signal the nodes as well as the command, as Ctrl-C in a terminal does.
             for (String node : nodes) {
                 interrupt(node.split(" ", -1)[2]);
             }
@@ -128,7 +128,7 @@ final class ClusterIT {
                     "urn:x");
             assertThat(registered.exitCode()).isZero();
 
-            // The first step, taken up by nodes that run; the second and third, by one that starts anew besides.
+            // Running nodes reload step 1. Steps 2 and 3 are also loaded by a restarted node.
             rotate("step 1 of 3");
             awaitKeys(2, 2);
             rotate("step 2 of 3");
@@ -181,7 +181,7 @@ final class ClusterIT {
         assertThat(outcome.err()).contains(step);
     }
 
-    /** Waits until the nodes that run have taken up keys so many times, and know so many. */
+    /** Waits until the running nodes have reloaded keys {@code times} times and know {@code known} keys. */
     private void awaitKeys(int times, int known) {
         for (String node : List.of("node-1", "node-3")) {
             Path log = folder.resolve("nodes").resolve(node).resolve("node.log");

@@ -22,7 +22,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The Dockerfile and docker-compose.yml at the root of the checkout, as an engine would read them. */
+/** Parses the Dockerfile and docker-compose.yml at the root of the checkout. */
 final class ContainerFiles {
 
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -39,7 +39,7 @@ final class ContainerFiles {
                 .toList();
     }
 
-    /** What follows an instruction where it stands last. */
+    /** The arguments of the last occurrence of an instruction. */
     static String last(String instruction) {
         List<String> found = instructions().stream()
                 .filter(line -> line.startsWith(instruction + " "))
@@ -49,7 +49,7 @@ final class ContainerFiles {
         return found.get(found.size() - 1);
     }
 
-    /** The {@code RUN} instruction that holds a text. */
+    /** The {@code RUN} instruction that contains the given text. */
     static String run(String part) {
         List<String> found = instructions().stream()
                 .filter(line -> line.startsWith("RUN ") && line.contains(part))
@@ -64,7 +64,7 @@ final class ContainerFiles {
         return array.asList().stream().map(JsonElement::getAsString).toList();
     }
 
-    /** The services of docker-compose.yml by name; variables stand as their defaults. */
+    /** The services of docker-compose.yml by name, with variables replaced by their defaults. */
     static Map<String, Service> services() {
         Matcher variable = Pattern.compile("\\$\\{\\w+:-([^}]*)}").matcher(read("docker-compose.yml"));
         Map<String, Object> document = asMap(new Yaml(new SafeConstructor(new LoaderOptions()))
@@ -82,7 +82,7 @@ final class ContainerFiles {
         }
     }
 
-    @SuppressWarnings("unchecked") // keys of such documents are texts
+    @SuppressWarnings("unchecked") // keys in these documents are strings
     private static Map<String, Object> asMap(@Nullable Object node) {
         assertThat(node).isInstanceOf(Map.class);
         return (Map<String, Object>) requireNonNull(node);
@@ -114,14 +114,14 @@ final class ContainerFiles {
                     .toList();
         }
 
-        /** What its health check runs, without the word that says so. */
+        /** The health check command, without its leading keyword. */
         List<String> healthcheck() {
             List<String> test = new Service(map("healthcheck")).list("test");
             assertThat(test.get(0)).isEqualTo("CMD");
             return test.subList(1, test.size());
         }
 
-        /** Everything that it starts: the commands of its process and of its health check. */
+        /** The service's main command and its health check command. */
         Stream<List<String>> commands() {
             List<String> check = healthcheck();
             assertThat(check.get(0)).isEqualTo(execForm("ENTRYPOINT").get(0));

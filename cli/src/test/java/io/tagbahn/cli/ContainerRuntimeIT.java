@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java of the image, made as the Dockerfile makes it, from the JDK of the tests. */
+/** Tests the image's Java runtime, built from the test JDK as the Dockerfile builds it. */
 @Tag("slow")
 final class ContainerRuntimeIT {
 

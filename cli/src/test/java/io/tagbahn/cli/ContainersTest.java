@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The image and the composition hold what this checkout builds and runs, told without an engine. */
+/** Checks, without a container engine, that the image and the Compose file match this checkout. */
 final class ContainersTest {
 
     private static final String DATA = "/var/lib/tagbahn";

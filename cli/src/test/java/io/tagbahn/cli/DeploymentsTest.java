@@ -16,12 +16,12 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** What the distribution brings along for systemd and Kubernetes fits the command line and the settings. */
+/** Checks that the shipped systemd and Kubernetes files match the command line and the settings. */
 final class DeploymentsTest {
 
     private static final String SHARE = "cli/src/main/dist/share/";
 
-    /** Settings of the example, with those that are commented out, since people take them from there. */
+    /** The example's settings, including commented-out ones, because users copy those too. */
     private static Map<String, String> example() {
         Map<String, String> settings = new HashMap<>();
         ContainerFiles.read(SHARE + "tagbahn.conf")
@@ -41,7 +41,7 @@ final class DeploymentsTest {
         return found.get(0);
     }
 
-    /** Documents of the manifest by their kind; two of one kind by kind and name. */
+    /** The manifest's documents by kind, or by kind and name if a kind occurs twice. */
     private static Map<String, Map<?, ?>> manifests() {
         Map<String, Map<?, ?>> documents = new HashMap<>();
         new Yaml(new SafeConstructor(new LoaderOptions()))

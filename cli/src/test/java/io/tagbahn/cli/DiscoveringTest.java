@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** discover, against a real node that holds the case study. */
+/** {@code tagbahn discover} against a real node with the case study loaded. */
 final class DiscoveringTest {
 
     private static final String OBRAS = "http://example.org/obras#";
@@ -238,7 +238,7 @@ final class DiscoveringTest {
         assertThat(outcome.err()).startsWith("tagbahn: ").contains(expected).doesNotContain("Exception");
     }
 
-    // FF-29 of the field faults: refused with a position, and answers stay what they were.
+    // Invalid input is rejected with its position, and results do not change.
     @ParameterizedTest
     @CsvSource(
             value = {

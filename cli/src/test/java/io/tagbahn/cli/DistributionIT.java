@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The distribution as people and scripts run it. */
+/** Runs the packaged distribution as users and scripts do. */
 final class DistributionIT {
 
     private static final String OBRAS = "http://example.org/obras#";

@@ -9,26 +9,26 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for nodes that must have a known one, each with its successor for members.
+ * Finds fixed ports for nodes. The next port, used between members, is free too.
  *
- * <p>They lie below those that the system gives to outgoing connections: one of those could be taken by any connection
- * between the look and the start of the node.
+ * <p>The ports are below the ephemeral range, because an outgoing connection could take an ephemeral port between the
+ * check and the node's start.
  */
 final class FreePorts {
 
-    /** Where Linux begins to give ports to outgoing connections; others begin higher. */
+    /** The start of the ephemeral port range on Linux; other systems start higher. */
     private static final int OUTGOING_FROM = 32_768;
 
     private static final int FROM = 10_000;
 
     private FreePorts() {}
 
-    /** A port that is free together with the one after it. */
+    /** Returns a port such that it and the next port are free. */
     static int next() {
         return next(1, 2);
     }
 
-    /** The first of some ports at equal steps that are free, each together with the one after it. */
+    /** Returns the first of several evenly spaced ports. Each of them and its next port are free. */
     static int next(int nodes, int step) {
         int until = OUTGOING_FROM - nodes * step;
         while (true) {

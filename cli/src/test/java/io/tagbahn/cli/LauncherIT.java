@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher at the root, in a checkout whose build takes a second and leaves a note. */
+/** Tests the root launcher in a checkout whose build takes a second and leaves a marker file. */
 final class LauncherIT {
 
     private static final String BUILD = """

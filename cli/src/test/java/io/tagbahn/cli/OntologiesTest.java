@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ontologies in the registry, by commands. */
+/** The ontology commands. */
 @Tag("new-jdk")
 class OntologiesTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** register, deregister, set-status, against a real node. */
+/** The register, deregister and set-status commands against a real node. */
 final class RegisteringTest {
 
     private static final Duration SOON = Duration.ofSeconds(15);
@@ -99,7 +99,7 @@ final class RegisteringTest {
         CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() -> kept.run(
                 "register", "--name", "films", "--address", "10.0.0.6:80", "--ttl", "1s", "--tag", "urn:film"));
         await().atMost(SOON).until(() -> kept.out().contains("registered films/10.0.0.6:80"));
-        // More than one lease: it is being renewed.
+        // Longer than one lease, so the lease is being renewed.
         await().during(Duration.ofMillis(1500)).atMost(SOON).until(() -> names().equals(List.of("films", "urn:film")));
         kept.stop().raise();
         assertThat(ended.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join().exitCode())
@@ -254,7 +254,7 @@ final class RegisteringTest {
         assertThat(outcome.err()).doesNotContain("Exception");
     }
 
-    // What becomes of an address is the same everywhere: FF-20 of the field faults.
+    // An address is normalized the same way everywhere.
     @ParameterizedTest
     @CsvSource({
         "[::1]:80,::1",
@@ -295,7 +295,6 @@ final class RegisteringTest {
         assertThat(run("set-status", "--id", "nobody", "up").exitCode()).isEqualTo(1);
     }
 
-    // FF-16 of the field faults: what can be registered can be removed.
     @Test
     void whateverIdCanBeRegisteredCanBeRemoved() {
         long seed = System.nanoTime();

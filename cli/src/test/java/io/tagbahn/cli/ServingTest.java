@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** serve, with all ways to set things; each node here is told to stop before it has started. */
+/** {@code tagbahn serve} with every source of settings. Each node is stopped before it has started. */
 @Tag("new-jdk")
 final class ServingTest {
 
@@ -63,7 +63,7 @@ final class ServingTest {
         return settings;
     }
 
-    // FF-13 of the field faults: nothing wraps round.
+    // Numbers must not overflow.
     @ParameterizedTest
     @MethodSource("numericSettings")
     void numberAtTheEdgeOfAnIntegerIsHonouredOrRefusedWithItsRange(String setting) {

@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** An authority and certificates for hosts of this machine, as an operator has them. */
+/** A certificate authority and certificates for local hosts, as an operator would provide them. */
 final class TestingCertificates {
 
     private static final String PASSWORD = "changeit";
@@ -41,9 +41,9 @@ final class TestingCertificates {
     }
 
     /**
-     * Puts a new certificate in the place of what there is, and its key.
+     * Replaces the current certificate and key.
      *
-     * @param names as keytool has them: {@code ip:127.0.0.1}
+     * @param names in keytool syntax: {@code ip:127.0.0.1}
      */
     void issue(String alias, String names) throws IOException, GeneralSecurityException {
         run(

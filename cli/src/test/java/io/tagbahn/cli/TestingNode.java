@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A real node at a free port of this machine. */
+/** A real node on a free local port. */
 final class TestingNode implements AutoCloseable {
 
     private final Node node;
@@ -22,7 +22,7 @@ final class TestingNode implements AutoCloseable {
 
     static TestingNode start(Path data, int port) {
         return new TestingNode(Node.start(NodeConfig.parse(
-                // Not the port after that of callers: it may have become that of any connection.
+                // Not the client port plus one: an outgoing connection may have taken it.
                 Map.of(
                         "node.listen",
                         "127.0.0.1:" + port,
@@ -34,7 +34,7 @@ final class TestingNode implements AutoCloseable {
                         "1s"))));
     }
 
-    /** A node with other settings besides. */
+    /** Starts a node with additional settings. */
     static TestingNode start(Path data, Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "node.listen",

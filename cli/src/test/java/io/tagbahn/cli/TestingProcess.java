@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The distribution's {@code bin/tagbahn} as a process of its own. */
+/** Runs the distribution's {@code bin/tagbahn} as a separate process. */
 final class TestingProcess implements AutoCloseable {
 
-    /** Generous: what is waited for usually takes a second, and machines that run tests are busy. */
+    /** Generous: most waits take a second, but test machines are busy. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
     private static final Path DISTRIBUTION = Path.of("target", "tagbahn").toAbsolutePath();
@@ -38,7 +38,7 @@ final class TestingProcess implements AutoCloseable {
         return DISTRIBUTION.resolve("bin").resolve("tagbahn");
     }
 
-    /** Starts the command with its output in files of a folder. */
+    /** Starts the command and redirects its output to files in the folder. */
     static TestingProcess start(Path folder, String... args) {
         return start(folder, script(), Map.of(), args);
     }
@@ -57,7 +57,7 @@ final class TestingProcess implements AutoCloseable {
             builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
             builder.environment().put("XDG_CACHE_HOME", folder.resolve("cache").toString());
             builder.environment().remove(RegistryOptions.VARIABLE);
-            // What the JVM of the tests was told is not for this one, and it would say so on standard error.
+            // The child must not inherit the test JVM's options; it would report them on standard error.
             builder.environment().remove("JAVA_TOOL_OPTIONS");
             builder.environment().putAll(variables);
             return new TestingProcess(builder.start(), out, err);
@@ -82,7 +82,7 @@ final class TestingProcess implements AutoCloseable {
         return read(err);
     }
 
-    /** Waits for a line of standard output that begins so, and returns the rest of it. */
+    /** Waits for a line of standard output with the given prefix and returns the rest of the line. */
     String awaitLine(String start) {
         await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofMillis(20))

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A run of the command within this process: what goes in, and what came out. */
+/** Runs the command in this process and captures its output. */
 final class TestingRun {
 
     private final Map<String, String> variables = new HashMap<>();
@@ -28,7 +28,7 @@ final class TestingRun {
         return new TestingRun().with(RegistryOptions.VARIABLE, node.address()).run(args);
     }
 
-    /** Runs a command that asks no node. */
+    /** Runs a command that needs no node. */
     static Outcome of(String... args) {
         return new TestingRun().run(args);
     }
@@ -52,7 +52,7 @@ final class TestingRun {
         return stop;
     }
 
-    /** What has come out so far. */
+    /** The standard output so far. */
     String out() {
         return out.toString(StandardCharsets.UTF_8);
     }
@@ -77,7 +77,7 @@ final class TestingRun {
         return new Outcome(exitCode, out(), err());
     }
 
-    /** How a run ended. */
+    /** The result of a run. */
     record Outcome(int exitCode, String out, String err) {
 
         JsonElement json() {

@@ -38,7 +38,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens and TLS as operators and services meet them: at the command line and in the client library. */
+/** Tokens and TLS, used from the command line and the client library. */
 class TokenTest {
 
     private static final String CONCEPT = "http://example.org/obras#Obra";
@@ -54,7 +54,7 @@ class TokenTest {
         return TestingNode.start(folder.resolve("data"), more);
     }
 
-    /** The first operator's token, once it holds. */
+    /** Returns the bootstrap token once the node accepts it. */
     private Path operator(TestingNode node) {
         Path file = folder.resolve("operator");
         Outcome made = TestingRun.of(
@@ -262,7 +262,7 @@ class TokenTest {
         }
     }
 
-    /** Whose certificate a node shows to who believes everything. */
+    /** The subject of the certificate that a node presents to a client that trusts everything. */
     private static String seen(TestingNode node) throws IOException, GeneralSecurityException {
         try (SSLSocket socket = believing(node.port())) {
             socket.startHandshake();
@@ -270,7 +270,7 @@ class TokenTest {
         }
     }
 
-    /** The same at its port for HTTP, where it has to say that it lives. */
+    /** The same for the HTTP port, where the liveness check must also succeed. */
     private static String seenOverHttps(TestingNode node) throws IOException, GeneralSecurityException {
         try (SSLSocket socket = believing(node.httpPort())) {
             assertThat(liveness(socket)).isEqualTo(LIVE);
@@ -282,12 +282,12 @@ class TokenTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.httpPort())) {
             return liveness(socket);
         } catch (SocketException e) {
-            assertThat(e).hasMessageContaining("reset"); // as good as a close
+            assertThat(e).hasMessageContaining("reset"); // equivalent to a close
             return "";
         }
     }
 
-    /** The beginning of the answer to the question whether a node lives. */
+    /** The start of the response to a liveness request. */
     private static String liveness(Socket socket) throws IOException {
         socket.setSoTimeout(Math.toIntExact(SOON.toMillis()));
         socket.getOutputStream().write("GET /health/live HTTP/1.1\r\nhost: localhost\r\n\r\n".getBytes(ISO_8859_1));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the command line: through its grammar in this process, and as processes of their own. */
+/** Command-line tests, both in process and as separate processes. */
 @NullMarked
 package io.tagbahn.cli;
 

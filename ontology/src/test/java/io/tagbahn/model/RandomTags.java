@@ -3,7 +3,7 @@ package io.tagbahn.model;
 
 import java.util.Random;
 
-/** Legal tags of every kind with characters of planes 0 to 3, the same ones for the same seed. */
+/** Generates valid tags of every kind, with characters from planes 0 to 3. Deterministic for a seed. */
 final class RandomTags {
 
     private static final String XSD = "http://www.w3.org/2001/XMLSchema#";

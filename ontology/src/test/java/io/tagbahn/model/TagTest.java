@@ -265,7 +265,7 @@ class TagTest {
         assertThat(Tag.parse(longest).spelling()).isEqualTo(longest);
         assertThatThrownBy(() -> Tag.parse(longest + "x")).hasMessageContaining("8192 bytes");
         assertThatThrownBy(() -> Tag.parse("urn:" + "é".repeat(4095))).hasMessageContaining("8192 bytes");
-        // 8,191 bytes as given; each U+FFFE is three of them and six in the spelling
+        // 8,191 bytes as input; each U+FFFE takes three bytes there and six in the canonical form
         String growing = "<urn:s> <urn:p> \"" + "\uFFFE".repeat(2700) + "\"";
         assertThatThrownBy(() -> Tag.parse(growing)).hasMessageContaining("8192 bytes");
         String shrinking = "<urn:s> <urn:p> \"" + "\\u0041".repeat(1400) + "\"";

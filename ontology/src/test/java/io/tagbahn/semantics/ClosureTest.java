@@ -230,7 +230,7 @@ class ClosureTest {
         assertThat(Closure.empty().warnings(Tag.parse("urn:unknown"))).isEmpty();
     }
 
-    /** FF-30, with the next one. */
+    /** This test and the next cover very deep and cyclic hierarchies. */
     @Test
     void chainOf100000ClassesCompilesAndAnswers() {
         int length = 100_000;

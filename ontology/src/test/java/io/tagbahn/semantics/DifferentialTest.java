@@ -18,7 +18,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * The compiled matcher against {@link SlowOracle}: the same tags, degrees and distances, and explanations that hold.
+ * Compares the compiled matcher with {@link SlowOracle}: tags, degrees and distances must be equal, and explanations
+ * valid.
  *
  * <p>{@code -Dtagbahn.differential.cases=N} runs N times as many cases.
  */
@@ -96,7 +97,7 @@ class DifferentialTest {
         }
     }
 
-    /** A few terms and those near them: over thousands of terms, hardly a random pair has to do with each other. */
+    /** A few terms and their neighbours. Among thousands of terms, a random pair is rarely related. */
     private static List<Iri> related(List<Iri> terms, Closure closure, long seed) {
         Random random = new Random(seed);
         Set<Iri> chosen = new LinkedHashSet<>();

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Follows an explanation from what was asked, axiom by axiom, and sees whether it ends at the tag at the right cost. */
+/** Follows an explanation from the query, axiom by axiom, and checks that it reaches the tag at the right cost. */
 final class ExplanationWalk {
 
     private static final Pattern AXIOM = Pattern.compile("(<[^>]*>|_:\\S+) <([^>]*)> (<[^>]*>|_:\\S+)");
@@ -29,7 +29,7 @@ final class ExplanationWalk {
     private int cost;
     private boolean narrower;
     private boolean broader;
-    /** Which end of its first axiom an open, swapped predicate begins at. */
+    /** The end of the first axiom at which a wildcard, swapped predicate starts. */
     private final int openEnd;
 
     private ExplanationWalk(SlowOracle oracle, List<String> axioms, int openEnd) {
@@ -38,7 +38,7 @@ final class ExplanationWalk {
         this.openEnd = openEnd;
     }
 
-    /** Whether there is a reading of the explanation under which it proves the match. */
+    /** Returns whether some interpretation of the explanation proves the match. */
     static boolean proves(SlowOracle oracle, MatchQuery query, Match match) {
         Tag tag = Tag.parse(match.tag());
         List<List<Leg>> readings = new ArrayList<>();
@@ -83,7 +83,7 @@ final class ExplanationWalk {
             if (!leg.flipped) {
                 return true;
             }
-            // An open predicate that was swapped: the first axiom names one that says the same.
+            // A swapped wildcard predicate: the first axiom names an equivalent predicate.
             return at < axioms.size() && steps(leg, first(openEnd));
         }
         if (leg.asked.get().equals(leg.advertised) && !leg.flipped) {

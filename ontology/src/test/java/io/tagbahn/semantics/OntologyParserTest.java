@@ -109,7 +109,7 @@ class OntologyParserTest {
                 .hasMessageMatching("(?s)document: line \\d+, column \\d+: .+");
     }
 
-    /** FF-29. */
+    /** Escapes that do not denote a character. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -448,7 +448,7 @@ class OntologyParserTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Each prefix is short, and defined by the one before: the last stands for nearly half a megabyte. */
+    /** Each prefix is short and extends the previous one; the last expands to nearly half a megabyte. */
     @Test
     void jsonContextsWhosePrefixesBuildOnOneAnotherAreRefusedByWhatTheyComeTo() {
         String suffix = "x".repeat(150);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Small ontologies with axioms of every kind, and tags and queries over given terms; the same ones for one seed. */
+/** Generates small ontologies with every kind of axiom, and tags and queries. Deterministic for a seed. */
 final class RandomOntology {
 
     private static final String[] KINDS = {
@@ -52,7 +52,7 @@ final class RandomOntology {
         this.terms = terms;
     }
 
-    /** Over terms of its own. */
+    /** Uses generated terms. */
     static RandomOntology small(long seed) {
         Random random = new Random(seed);
         List<Iri> terms = new ArrayList<>();

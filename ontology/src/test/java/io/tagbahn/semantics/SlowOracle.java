@@ -29,9 +29,9 @@ import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.rdf.model.RDFNode;
 
 /**
- * The rules of matching, written down a second time and as plainly as can be: ARQ property paths give the single steps
- * over the raw graphs, everything else is searched from scratch for each pair of terms. Shares nothing with the compiled
- * code but the values of the model.
+ * A second, naive implementation of the matching rules. ARQ property paths give the single steps over the raw graphs;
+ * everything else is searched from scratch for each pair of terms. Shares only the model types with the compiled
+ * matcher.
  */
 final class SlowOracle {
 
@@ -56,7 +56,7 @@ final class SlowOracle {
     /** A term, or a predicate that is read with subject and object exchanged. */
     record State(String name, boolean flipped) {}
 
-    /** How far an advertised term is from the one that was asked for, and on which side. */
+    /** The distance and direction from the requested term to an advertised term. */
     record Relation(Degree degree, int distance) {}
 
     private final Map<String, Set<String>> up = new HashMap<>();
@@ -223,7 +223,7 @@ final class SlowOracle {
         return found;
     }
 
-    /** Steps up from one state to another, those within a cycle not counted; -1 where there is no way. */
+    /** Steps up from one state to another, not counting steps within a cycle; -1 if there is no path. */
     int distance(State from, State to, boolean predicate) {
         Map<State, Integer> best = new HashMap<>();
         Deque<State> pending = new ArrayDeque<>();
@@ -247,7 +247,7 @@ final class SlowOracle {
         return best.getOrDefault(to, -1);
     }
 
-    /** What a single step from narrower to broader costs. */
+    /** The cost of a single step from narrower to broader. */
     int cost(State narrower, State broader, boolean predicate) {
         return reach(broader, predicate).contains(narrower) ? 0 : 1;
     }
@@ -274,7 +274,7 @@ final class SlowOracle {
     }
 
     private Set<State> reach(State from, boolean predicate) {
-        // Predicates are told apart by a name that no term has.
+        // A prefix keeps predicate keys distinct from term keys.
         State key = predicate ? new State("predicate " + from.name, from.flipped) : from;
         Set<State> known = reachCache.get(key);
         if (known != null) {

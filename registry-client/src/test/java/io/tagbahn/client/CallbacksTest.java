@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class CallbacksTest {
 
-    /** Callbacks whose thread is held up, and on which one more task may wait. */
+    /** Callbacks whose thread is blocked and whose queue has one free slot. */
     private static Callbacks full(CountDownLatch release) {
         ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), task -> {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Hundreds of clients of three nodes, in virtual time: what they do to a registry that is overloaded or was gone. */
+/** Simulates hundreds of clients and three nodes to check the load on an overloaded or recovering registry. */
 @Tag("slow")
 class CrowdTest {
 
@@ -33,10 +33,10 @@ class CrowdTest {
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<Desk> desks = new ArrayList<>();
 
-    /** The calls of so long a time are taken at once by a node that had nothing to do. */
+    /** An idle node accepts a burst of this many seconds' worth of calls. */
     private double queueSeconds = 0.2;
 
-    /** What one node can do: so many calls a second. */
+    /** One node's capacity in calls per second. */
     private final class Desk {
         private final double perSecond;
         private final Signal signal;
@@ -97,7 +97,7 @@ class CrowdTest {
 
     private record Load(long calls, long attempts, long succeeded) {}
 
-    /** Calls of all clients together at this rate, at random times. */
+    /** Offers calls from all clients at this total rate, at random times. */
     private Load offer(double perSecond, Duration time) {
         long calls = 0;
         long arrivedBefore = arrived();
@@ -145,7 +145,7 @@ class CrowdTest {
                 .as("goodput")
                 .isGreaterThan(0.9);
         assertThat(load.succeeded).isGreaterThan((long) (0.9 * 30 * sustainable));
-        offer(sustainable / 2, Duration.ofSeconds(1)); // and the second in which answers are waited for
+        offer(sustainable / 2, Duration.ofSeconds(1)); // plus one second of waiting for responses
         Load after = offer(sustainable / 2, Duration.ofSeconds(5));
         assertThat(after.succeeded / (double) after.calls)
                 .as("two seconds later")

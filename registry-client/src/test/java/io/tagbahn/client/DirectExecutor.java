@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs each task at once, on the caller's thread. */
+/** Runs each task immediately on the calling thread. */
 final class DirectExecutor extends AbstractExecutorService {
 
     @Override

@@ -80,7 +80,7 @@ class DiscoveryCacheTest {
                 .toList();
     }
 
-    // ------------------------------------------------------------ each call asks
+    // ------------------------------------------------------------ lookup on every call
 
     @Test
     void whereTheRegistryIsGoneTheLastGoodAnswerStandsInWithItsAge() {
@@ -193,7 +193,7 @@ class DiscoveryCacheTest {
         assertThat(ports(ask(client))).containsExactly(2);
     }
 
-    // ------------------------------------------------------------ room
+    // ------------------------------------------------------------ capacity
 
     @Test
     void pastTheirNumberThoseUsedLongestAgoGo() {
@@ -235,7 +235,7 @@ class DiscoveryCacheTest {
         assertThat(client.kept.size()).isBetween(8, 12);
     }
 
-    // ------------------------------------------------------------ from memory
+    // ------------------------------------------------------------ served from memory
 
     @Test
     void theLoadDoesNotDependOnHowOftenIsAsked() {
@@ -302,7 +302,7 @@ class DiscoveryCacheTest {
         assertThat(lookups(client)).isGreaterThan(before + 1);
     }
 
-    /** One refresh goes wrong, in one way or another, while the list changes: the new one shows in time. */
+    /** One refresh fails in various ways while the list changes. The new list must still appear in time. */
     @Test
     void afterARefreshThatFailedFurtherOnesAreTried() {
         List<RegistryException> failures = List.of(

@@ -20,14 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A node at which something changes with every call, in virtual time. */
+/** A simulated node whose data changes with every call. */
 final class FollowedNode implements SemanticNode {
 
     private final SteppedTimer timer;
-    /** When each call came. */
+    /** The arrival time of each call. */
     final List<Duration> calls = new ArrayList<>();
 
-    /** The tokens that callers showed. */
+    /** The tokens that callers sent. */
     final List<Optional<String>> tokens = new ArrayList<>();
 
     Duration answersAfter = Duration.ZERO;
@@ -46,7 +46,7 @@ final class FollowedNode implements SemanticNode {
                         "w" + calls.size(), Optional.of(new TagPeers(Map.of(), false)), Optional.empty()));
     }
 
-    /** Each page brings an entry of its own. */
+    /** Each page contains a new entry. */
     @Override
     public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
         return answer(

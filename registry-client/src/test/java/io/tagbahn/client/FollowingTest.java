@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Calls that wait for changes, one after the other, in virtual time. */
+/** Consecutive long polls, in virtual time. */
 class FollowingTest {
 
     private static final WatchedTarget TARGET = new WatchedTarget.Tags(List.of("books"));

@@ -37,32 +37,32 @@ final class InMemoryNode implements RegistryNode {
     private final SteppedTimer timer;
     private final RandomGenerator random;
 
-    /** What came with each call, in the order in which they were made. */
+    /** The context of each call, in call order. */
     final List<CallContext> calls = new ArrayList<>();
 
     boolean down;
     boolean hung;
-    /** Carries calls out, and its answers don't arrive. */
+    /** Executes calls but drops the responses. */
     boolean mute;
 
     double lossShare;
     Duration delayMax = Duration.ofMillis(1);
-    /** Thrown instead of an answer. */
+    /** Thrown instead of a response. */
     Optional<RegistryException> rejection = Optional.empty();
-    /** Asked before each call that arrives: a rejection, where there is no room for it. */
+    /** Consulted before each call; supplies a rejection if the node is at capacity. */
     Supplier<Optional<RegistryException>> admission = Optional::empty;
 
-    /** Who is found under every name. */
+    /** The instances returned for every name. */
     Supplier<List<Instance>> hosts = List::of;
 
     boolean degraded;
-    /** How often it was asked for hosts. */
+    /** The number of lookups received. */
     int lookups;
-    /** Who it says are the members. */
+    /** The members that the node reports. */
     Supplier<List<Member>> members = List::of;
-    /** What it says it is. */
+    /** The id that the node reports. */
     String id;
-    /** Asked for what tags mean. */
+    /** Handles semantic queries. */
     Optional<SemanticNode> meaning = Optional.empty();
 
     InMemoryNode(int number, InMemoryRegistry registry, SteppedTimer timer, RandomGenerator random) {
@@ -131,7 +131,7 @@ final class InMemoryNode implements RegistryNode {
         return call(context, members);
     }
 
-    /** Answers with this node's address, whatever the tag. */
+    /** Returns this node's address for every tag. */
     @Override
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
         return call(context, () -> List.of(address.toString()));
@@ -172,7 +172,7 @@ final class InMemoryNode implements RegistryNode {
         }
         timer.after(delay(), () -> {
             if (down) {
-                return; // on its way when the link was cut
+                return; // in flight when the link was cut
             }
             Runnable reply;
             try {

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** A registry that follows the contract of the wire API on registrations, in one map and without a wire. */
+/** An in-memory registry that follows the Thrift API's contract for registrations. */
 final class InMemoryRegistry {
 
     record Entry(Instance instance, Set<String> tags, long generation, long expiresAtNanos) {}
@@ -33,7 +33,7 @@ final class InMemoryRegistry {
     final Map<InstanceId, Long> tombstones = new HashMap<>();
     /** Every change of tags that became visible, in order. */
     final List<Set<String>> history = new ArrayList<>();
-    /** When each REPLACE was taken. */
+    /** The time at which each REPLACE was accepted. */
     final List<Duration> registeredAt = new ArrayList<>();
 
     final Set<String> refusedTags = new LinkedHashSet<>();
@@ -113,7 +113,7 @@ final class InMemoryRegistry {
         tombstones.merge(lease.instanceId(), generation, Math::max);
     }
 
-    /** As a node that was killed and started with empty hands. */
+    /** Simulates a node that was killed and restarted empty. */
     void restartEmpty() {
         entries.clear();
         tombstones.clear();
@@ -125,7 +125,7 @@ final class InMemoryRegistry {
         return known == null ? Set.of() : known.tags();
     }
 
-    /** The generation that is registered; 0 where none is. */
+    /** The registered generation, or 0 if there is none. */
     long generation(InstanceId id) {
         Entry known = entries.get(id);
         return known == null ? 0 : known.generation();

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Updates, lapses, cuts, losses and restarts in random order: the newest data win, and the dead stay dead. */
+/** Random updates, expiries, cuts, losses and restarts: the newest data wins, and removed instances stay removed. */
 class LeaseInterleavingsTest {
 
     private static final int RUNS = 400;
@@ -51,7 +51,7 @@ class LeaseInterleavingsTest {
     void closedAtAnyMomentTheInstanceStaysAway() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Run run = new Run(seed);
-            run.restarts = false; // a registry that forgets its tombstones can't hold them against a late call
+            run.restarts = false; // a registry that loses its tombstones cannot reject a late call
             run.disturb();
             run.client.nodes.forEach(node -> {
                 node.down = false;
@@ -69,7 +69,7 @@ class LeaseInterleavingsTest {
         }
     }
 
-    /** One random story. */
+    /** One random scenario. */
     private static final class Run {
         private final SplittableRandom random;
         private final SimulatedClient client;

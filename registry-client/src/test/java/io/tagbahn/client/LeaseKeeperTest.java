@@ -41,7 +41,7 @@ class LeaseKeeperTest {
     private final SimulatedClient client = new SimulatedClient(RegistryClientConfig.defaults(), 1, 11);
     private final Events events = new Events();
 
-    /** What a listener was told. */
+    /** Records the events that a listener receives. */
     private static final class Events implements RegistrationListener {
         private final List<String> told = new ArrayList<>();
 
@@ -109,7 +109,7 @@ class LeaseKeeperTest {
         SimulatedClient own = new SimulatedClient(RegistryClientConfig.defaults(), 3, 5);
         own.nodes.forEach(node -> node.mute = true);
         Registration registration = own.keeper.keep(BOOKS, tags("urn:a"), RegistrationListener.NONE);
-        own.timer.run(Duration.ofSeconds(8)); // the first attempts were carried out, and their answers are lost
+        own.timer.run(Duration.ofSeconds(8)); // the first attempts were executed, but their responses were lost
         assertThat(own.tally.attempts.sum()).isGreaterThan(1);
         assertThat(own.registry.tags(BOOKS.id())).containsExactly("urn:a");
         own.nodes.forEach(node -> node.mute = false);

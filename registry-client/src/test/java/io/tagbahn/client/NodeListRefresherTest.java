@@ -69,7 +69,7 @@ class NodeListRefresherTest {
         RegistryCalls guard =
                 new RegistryCalls(picker, all.call(), all::context, timer, timer, random.split(), new ClientCounters());
         PollingContext loops = new PollingContext(guard, timer, timer, random.split(), () -> false);
-        // What is made for a proof is closed after it: that must not close the node of the test.
+        // A verification connection is closed after use, which must not close the test's node.
         new NodeListRefresher(loops, picker, all, address -> new ProofNode(at(address)), () -> used).start();
         return picker;
     }

@@ -203,11 +203,11 @@ class NodePickerTest {
                     }
                     case 2 -> {
                         probe.unavailable();
-                        probe.unavailable(); // ends once
+                        probe.unavailable(); // completes once
                         timer.run(EJECTED_MAX);
                     }
                     default -> {
-                        probe.timedOut(); // at once: says nothing
+                        probe.timedOut(); // completes immediately: inconclusive
                         timer.run(NodePicker.PROBE_LAPSES_AFTER);
                     }
                 }
@@ -307,7 +307,7 @@ class NodePickerTest {
         assertThat(picker.pick(List.of(), Optional.of(mine)).known()).isNotSameAs(mine);
     }
 
-    // ------------------------------------------------------------ nodes that come and go
+    // ------------------------------------------------------------ nodes added and removed
 
     @Test
     void whatIsKnownOfNodesThatStayIsKept() {

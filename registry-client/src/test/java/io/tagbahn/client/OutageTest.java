@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A registry that goes and comes back, over real connections: hosts stay known. */
+/** Cached instances survive a registry outage, over real connections. */
 class OutageTest {
 
     private static final Duration INTERVAL = Duration.ofMillis(300);
@@ -73,7 +73,7 @@ class OutageTest {
             assertThat(asking.tagDiscover("urn:a").freshness().stale()).isTrue();
             assertThat(asking.counters().staleAnswers()).isEqualTo(2);
             try (Node second = TestNodes.start(folder, port)) {
-                // It knows nobody at first, and must not be believed then.
+                // The restarted node is empty at first, and the client must not trust that.
                 await().atMost(TestNodes.PATIENCE).until(() -> {
                     assertThat(asking.discover("books").instances()).hasSize(1);
                     assertThat(remembering.discover("books").instances()).hasSize(1);
@@ -111,7 +111,7 @@ class OutageTest {
         }
     }
 
-    /** A node whose every lookup is answered as this says; what it doesn't answer gets no answer. */
+    /** A node that answers every lookup through the given function. An uncompleted future means no response. */
     private static RpcService lookups(Consumer<CompletableFuture<Discovery.discover_result>> answering) {
         return RpcService.builder()
                 .<Discovery.discover_args, Discovery.discover_result>method(
@@ -129,7 +129,7 @@ class OutageTest {
         return result;
     }
 
-    /** One refresh is spoilt while the list changes: the new one shows within two intervals in every case. */
+    /** One refresh fails while the list changes. The new list must appear within two intervals. */
     @Test
     void oneRefreshThatIsSpoiltEndsNothing() {
         List<Consumer<CompletableFuture<Discovery.discover_result>>> spoilt = List.of(
@@ -138,7 +138,7 @@ class OutageTest {
                     WireErrors.fail(result, new Overloaded("busy", Signal.STOP, Optional.empty()));
                     answer.complete(result);
                 },
-                answer -> {}, // none in time
+                answer -> {}, // a timeout
                 answer -> answer.complete(new Discovery.discover_result()), // neither a value nor an error
                 answer -> answer.completeExceptionally(new IllegalStateException("an answer that is none")));
         EventLoops loops = EventLoops.start("stub", 1, System::nanoTime);

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
-/** A connection of its own to a node, which is asked for its status and closed. */
+/** A separate connection to a node, used for one status call and then closed. */
 record ProofNode(RegistryNode to) implements RegistryNode {
 
     @Override
@@ -34,7 +34,7 @@ record ProofNode(RegistryNode to) implements RegistryNode {
 
     @Override
     public void close() {
-        // Of this connection only.
+        // Closes only this connection.
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** An executor with room for some tasks, which it runs when it is told to. */
+/** An executor with a bounded queue that runs its tasks on demand. */
 final class QueueingExecutor extends AbstractExecutorService {
 
     final Deque<Runnable> waiting = new ArrayDeque<>();

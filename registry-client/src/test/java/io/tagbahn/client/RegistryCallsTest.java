@@ -38,7 +38,7 @@ class RegistryCallsTest {
         return client.guard.call(TIMEOUT, criticality, (node, context) -> node.owners("tag", context));
     }
 
-    /** A call of which the answer doesn't matter. */
+    /** Starts a call and ignores its result. */
     private static void begin(SimulatedClient client, Criticality criticality) {
         assertThat(ask(client, criticality)).isNotNull();
     }
@@ -249,7 +249,7 @@ class RegistryCallsTest {
         assertThat(SimulatedClient.failure(ask(client))).isInstanceOf(Unreachable.class);
     }
 
-    // ------------------------------------------------------------ what others were told
+    // ------------------------------------------------------------ shared retry-after
 
     @Test
     void callsOfOthersWaitAsWellForTheTimeThatTheRegistryAsksFor() {
@@ -373,7 +373,7 @@ class RegistryCallsTest {
                     .isNotNull();
             client.timer.run(Duration.ofMillis(300));
         }
-        // At first the others were not known to be down.
+        // At first the other nodes were not known to be down.
         assertThat(client.tally.attempts.sum()).isBetween(30L, 34L);
         client.nodes.get(0).down = false;
         client.nodes.get(1).down = false;

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links that break, nodes that die, hang or come late, over real connections. */
+/** Broken links and nodes that die, hang or start late, over real connections. */
 class RegistryFaultsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(2);
@@ -64,7 +64,7 @@ class RegistryFaultsTest {
         }
     }
 
-    /** A server socket that takes connections and never answers. */
+    /** A server socket that accepts connections and never responds. */
     private static ServerSocket hangingServer() throws IOException {
         return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
@@ -279,7 +279,7 @@ class RegistryFaultsTest {
         }
     }
 
-    /** Closes with a heartbeat and an update, and now and then the first registration, on their way. */
+    /** Closes while a heartbeat, an update and sometimes the first registration are in flight. */
     private static void registerAndClose(String address, int number) {
         RegistryClient client = RegistryClient.connect(patient(address));
         List<CompletionStage<?>> onTheirWay = new ArrayList<>();

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process with some small services, each with a port of its own, that answer each byte with the same. Arguments: the
- * registry, the tag of this process, the number of services, the time to drain in milliseconds.
+ * A process with several echo services, each on its own port. Arguments: the registry address, this process's tag, the
+ * number of services, and the drain time in milliseconds.
  */
 final class SampleServices {
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy of all tags that answers by itself, and watches, against a node. */
+/** {@link SemanticCopy} and watches against a real node. */
 class SemanticCopyTest {
 
     private static final String NS = "http://example.org/works#";
@@ -143,7 +143,7 @@ class SemanticCopyTest {
         thread.room = 1;
         eventually(() -> !thread.waiting.isEmpty());
         thread.room = 0;
-        thread.runAll(); // the question for the hosts is asked, and its answer finds no room
+        thread.runAll(); // the instance lookup is sent, but the executor rejects its response
         thread.room = 1;
         eventually(() -> {
             thread.runAll();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A service in a process of its own, without Jena on its class path, that ends in one way or another. */
+/** A service in a separate process, without Jena on its class path, that terminates in various ways. */
 class ServiceProcessIT {
 
     @TempDir
@@ -30,7 +30,7 @@ class ServiceProcessIT {
 
     @BeforeEach
     void start() {
-        // Leases so long that an instance which is gone was deregistered.
+        // Leases are so long that only deregistration can remove an instance.
         node = TestNodes.start(folder, 0, Map.of("lease.min", "10m", "lease.default", "10m"));
     }
 
@@ -97,7 +97,7 @@ class ServiceProcessIT {
                 .start();
     }
 
-    /** This project's own classes, and what docs/client.md says is enough. */
+    /** The project's own classes and the dependencies that docs/client.md lists. */
     private static boolean isNeeded(String entry) {
         Path path = Path.of(entry);
         String name = path.getFileName().toString();

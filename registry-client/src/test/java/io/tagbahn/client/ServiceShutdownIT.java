@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** FF-15: two hundred services in five processes that are told to end while they are being called. */
+/** Terminates two hundred services in five processes while they are being called. */
 @Tag("slow")
 class ServiceShutdownIT {
 
@@ -40,9 +40,9 @@ class ServiceShutdownIT {
     private static final int PROCESSES = 5;
     private static final int SERVICES_EACH = 40;
     private static final Duration DRAIN = Duration.ofSeconds(1);
-    /** A process on its own needs less than five seconds besides; one of a machine that is busy may need more. */
+    /** A process needs under five seconds beyond the drain time, but may need more on a busy machine. */
     private static final Duration END_MAX = DRAIN.plus(TestNodes.PATIENCE);
-    /** Whether the machine does nothing else, so that times can be held to what is promised. */
+    /** Set on an idle machine to enforce the documented time limits. */
     private static final boolean STRICT = Boolean.getBoolean("timing.strict");
 
     private static final Duration STRICT_GONE_MAX = Duration.ofSeconds(1);
@@ -56,7 +56,7 @@ class ServiceShutdownIT {
 
     @BeforeEach
     void start() throws IOException {
-        // Leases so long that an instance which is gone was deregistered.
+        // Leases are so long that only deregistration can remove an instance.
         Map<String, String> settings = Map.of("lease.min", "10m", "lease.default", "10m");
         for (int i = 0; i < NODES; i++) {
             Map<String, String> all = new HashMap<>(settings);
@@ -107,7 +107,7 @@ class ServiceShutdownIT {
         } catch (NoPeersAvailable e) {
             return true;
         } catch (RegistryException e) {
-            return false; // a node of a busy machine may have no room for the question
+            return false; // a node on a busy machine may shed the request
         }
     }
 
@@ -166,7 +166,7 @@ class ServiceShutdownIT {
         }
     }
 
-    /** Call services all the time. */
+    /** Calls the services continuously. */
     private static final class Callers {
         private final RegistryClient client;
         private final AtomicLong calls = new AtomicLong();
@@ -192,7 +192,7 @@ class ServiceShutdownIT {
                     call(instances.get(random.nextInt(instances.size())).address());
                     calls.incrementAndGet();
                 } catch (NoPeersAvailable e) {
-                    return; // the last of them has ended
+                    return; // the last service has stopped
                 } catch (RegistryException e) {
                     rejections.incrementAndGet();
                 } catch (IOException e) {

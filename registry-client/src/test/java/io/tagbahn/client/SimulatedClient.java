@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The guard and the keeper of a client in virtual time, over nodes in memory. */
+/** A client's retry and lease logic in virtual time, over in-memory nodes. */
 final class SimulatedClient {
 
     final SteppedTimer timer;
@@ -71,7 +71,7 @@ final class SimulatedClient {
         return Stream.of(texts).map(Tag::parse).toList();
     }
 
-    /** The failure of an answer that has come. */
+    /** The exception of a completed future. */
     static Throwable failure(CompletableFuture<?> answer) {
         return answer.handle((value, error) -> {
                     if (error == null) {

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A link to a node that brings requests there as they are, and does something to its answers. */
+/** A proxy that forwards requests unchanged and corrupts responses. */
 final class SpoilingProxy implements AutoCloseable {
 
-    /** Behind the frame's length: the version, the length of the name, the name. */
+    /** After the frame length come the version, the name length and the name. */
     private static final int NAME_AT = 2 * Integer.BYTES;
 
     private final InetSocketAddress target;
@@ -31,28 +31,28 @@ final class SpoilingProxy implements AutoCloseable {
     private final AtomicInteger answers = new AtomicInteger();
     private volatile Way way = Way.AS_IT_IS;
 
-    /** What becomes of an answer. */
+    /** The ways to corrupt a response. */
     enum Way {
         AS_IT_IS,
-        /** As many other bytes, from a seed. */
+        /** Seeded random bytes of the same length. */
         GARBAGE,
-        /** Half of it, and the connection ends. */
+        /** Half of the response, then the connection closes. */
         CUT_SHORT,
-        /** Half of it, and nothing more over that connection. */
+        /** Half of the response, then silence on that connection. */
         HALF,
-        /** What a web server says. */
+        /** An HTTP response. */
         HTTP,
-        /** A length that no frame may have. */
+        /** A frame length above the limit. */
         HUGE,
-        /** A length below zero. */
+        /** A negative frame length. */
         NEGATIVE,
-        /** A frame without anything in it. */
+        /** An empty frame. */
         EMPTY,
-        /** The answer to a call that nobody has made. */
+        /** A response to an unknown call. */
         OF_ANOTHER_CALL,
-        /** The answer of another method. */
+        /** A response for another method. */
         OF_ANOTHER_METHOD,
-        /** Its beginning as it is, and its fields cut off, in a frame of that length. */
+        /** A valid header with truncated fields, in a frame of matching length. */
         WITHOUT_END;
 
         boolean ends() {
@@ -70,17 +70,17 @@ final class SpoilingProxy implements AutoCloseable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    /** What becomes of answers from now on. */
+    /** Sets how later responses are corrupted. */
     void set(Way now) {
         way = now;
     }
 
-    /** How many answers have come this way. */
+    /** The number of responses received. */
     int answers() {
         return answers.get();
     }
 
-    /** How many answers something was done to. */
+    /** The number of responses corrupted. */
     int spoilt() {
         return spoilt.get();
     }
@@ -95,7 +95,7 @@ final class SpoilingProxy implements AutoCloseable {
                 start(() -> bring(inbound, outbound));
                 start(() -> answer(outbound, inbound));
             } catch (IOException e) {
-                sockets.removeIf(Socket::isClosed); // the target is not there, or this proxy is closed
+                sockets.removeIf(Socket::isClosed); // the target is down or this proxy is closed
             }
         }
     }
@@ -110,7 +110,7 @@ final class SpoilingProxy implements AutoCloseable {
                 out.write(buffer, 0, count);
             }
         } catch (IOException e) {
-            sockets.removeIf(Socket::isClosed); // one side has ended
+            sockets.removeIf(Socket::isClosed); // one side closed
         }
     }
 
@@ -137,11 +137,11 @@ final class SpoilingProxy implements AutoCloseable {
                 mute |= now == Way.HALF;
             }
         } catch (IOException e) {
-            sockets.removeIf(Socket::isClosed); // one side has ended
+            sockets.removeIf(Socket::isClosed); // one side closed
         }
     }
 
-    /** The bytes that come instead of the frame's. */
+    /** The bytes that replace the frame. */
     private static byte[] told(Way way, byte[] frame) {
         byte[] whole = framed(frame);
         return switch (way) {

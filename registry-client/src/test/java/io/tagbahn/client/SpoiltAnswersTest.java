@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** FF-04, on the wire: answers that are none, from something between the client and a node, over real connections. */
+/** Responses corrupted between a node and the client, over real connections. */
 class SpoiltAnswersTest {
 
     private static final Duration DEADLINE = Duration.ofMillis(150);
@@ -58,25 +58,25 @@ class SpoiltAnswersTest {
         proxy.close();
     }
 
-    /** A whole message that can't be read is an answer, a fault of that node's: its call fails, and is not made again. */
+    /** A complete but unreadable message counts as a fault of that node: the call fails and is not retried. */
     @ParameterizedTest
     @EnumSource(
             value = SpoilingProxy.Way.class,
             mode = EnumSource.Mode.EXCLUDE,
             names = {"AS_IT_IS", "OF_ANOTHER_METHOD", "WITHOUT_END"})
     void anotherNodeAnswersInstead(SpoilingProxy.Way way) throws IOException {
-        // Half of the time is left for the other node where nothing comes at all.
+        // If no response arrives, half of the deadline remains for the other node.
         try (SpoilingProxy other = new SpoilingProxy(node.address());
                 RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address(), other.address())
                         .withCall(CallConfig.defaults().withReadTimeout(DEADLINE.multipliedBy(16))))) {
             client.register("books-" + way, "10.0.0.5:8080");
-            // The one that the client has taken to.
+            // The proxy that the client prefers.
             SpoilingProxy spoiling = proxy.answers() >= other.answers() ? proxy : other;
             spoiling.set(way);
             for (int round = 0; round < 20 && spoiling.spoilt() == 0; round++) {
                 List<CompletableFuture<ServicePeers>> answers = Stream.generate(
                                 () -> client.discoverAsync("books-" + way).toCompletableFuture())
-                        .limit(8) // at once: both get some
+                        .limit(8) // concurrently, so that both proxies get some
                         .toList();
                 assertThat(answers).allSatisfy(answer -> {
                     ServicePeers peers = answer.get(TestNodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -85,7 +85,7 @@ class SpoiltAnswersTest {
                 });
             }
             assertThat(spoiling.spoilt()).as("answers spoilt").isPositive();
-            spoiling.set(SpoilingProxy.Way.AS_IT_IS); // closing takes its leave
+            spoiling.set(SpoilingProxy.Way.AS_IT_IS); // closing deregisters
         }
     }
 
@@ -107,7 +107,7 @@ class SpoiltAnswersTest {
         }
     }
 
-    /** A refresh that is spoilt replaces nothing, and is not the last one. */
+    /** A corrupt refresh does not replace the cached result or stop later refreshes. */
     @ParameterizedTest
     @EnumSource(
             value = SpoilingProxy.Way.class,

@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** A timer whose time moves only when it is told to; tasks run on the caller's thread, in the order of their times. */
+/** A manually advanced scheduler. Tasks run on the calling thread, in time order. */
 final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
 
     private record Task(long atNanos, long order, Runnable runnable) {}
@@ -37,7 +37,7 @@ final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
         return nowNanos;
     }
 
-    /** Wall-clock time: some day, plus the time that has passed. */
+    /** Wall-clock time: a fixed date plus the elapsed time. */
     @Override
     public Instant instant() {
         return Instant.parse("2026-01-01T00:00:00Z").plusNanos(nowNanos);
@@ -55,7 +55,7 @@ final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
         nowNanos = until;
     }
 
-    /** Runs until the condition holds; fails where nothing is left to do, or after the time. */
+    /** Runs until the condition holds. Fails on timeout or if no task is left. */
     void runUntil(Duration atMost, BooleanSupplier condition) {
         long until = nowNanos + atMost.toNanos();
         while (!condition.getAsBoolean()) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that rejects every call, and keeps what came with it. */
+/** Uses a server that rejects every call and records its context. */
 class StubbedNodeTest {
 
     @TempDir
@@ -117,7 +117,7 @@ class StubbedNodeTest {
             assertThatThrownBy(client::members).isInstanceOf(Overloaded.class);
             rejection = Optional.empty();
             assertThatThrownBy(client::members).isInstanceOf(RegistryFault.class); // neither a value nor an error
-            assertThatThrownBy(client::status).isInstanceOf(RegistryFault.class); // a method it doesn't know
+            assertThatThrownBy(client::status).isInstanceOf(RegistryFault.class); // an unknown method
         }
     }
 

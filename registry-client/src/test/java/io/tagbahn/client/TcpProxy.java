@@ -30,7 +30,7 @@ final class TcpProxy implements AutoCloseable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    /** Breaks all connections; new ones are broken as well. */
+    /** Breaks all current and new connections. */
     void cut() {
         cut = true;
         sockets.forEach(TcpProxy::close);
@@ -54,7 +54,7 @@ final class TcpProxy implements AutoCloseable {
                 start(() -> copy(inbound, outbound));
                 start(() -> copy(outbound, inbound));
             } catch (IOException e) {
-                sockets.removeIf(Socket::isClosed); // the target is not there, or this proxy is closed
+                sockets.removeIf(Socket::isClosed); // the target is down or this proxy is closed
             }
         }
     }

@@ -23,13 +23,13 @@ final class TestNodes {
     static Node start(Path folder, int port, Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
         all.put("node.listen", "127.0.0.1:" + port);
-        // Any free one: the port above a chosen one may be taken by a connection that goes out.
+        // Any free port: an outgoing connection may have taken the one after the client port.
         all.putIfAbsent("cluster.listen", "127.0.0.1:0");
         all.put("node.data-dir", folder.resolve("node").toString());
         return Node.start(NodeConfig.parse(all));
     }
 
-    /** A client of this node that is patient with a slow machine. */
+    /** A client configuration with timeouts long enough for a slow machine. */
     static RegistryClientConfig patient(Node node) {
         return patient(address(node));
     }
@@ -37,7 +37,7 @@ final class TestNodes {
     static RegistryClientConfig patient(String... registries) {
         return RegistryClientConfig.defaults()
                 .withRegistries(registries)
-                // Tests that cut a link to a node mean that link.
+                // Tests that cut a link need the client to use only that link.
                 .withNodes(NodesConfig.defaults().withoutFollowing())
                 .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE))
                 .withLease(LeaseConfig.defaults().withCloseTimeout(PATIENCE))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the client: its parts in virtual time, and the whole against a node. */
+/** Client tests: components in virtual time, and the whole client against a node. */
 @NullMarked
 package io.tagbahn.client;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** How long calls count as having waited to be read. */
+/** Estimates of how long calls waited before being read. */
 class BacklogTest {
 
     private static final long MILLI = 1_000_000;
@@ -14,7 +14,7 @@ class BacklogTest {
     private final LoopTimes loop = new LoopTimes(() -> nowNanos);
     private final Backlog backlog = new Backlog(loop, () -> nowNanos);
 
-    /** Twenty rounds in which more is there than is read, and the answers to that fill the connection. */
+    /** Runs twenty rounds with more input than is read, while responses fill the connection. */
     private long waitedMillisAfterRounds(long sleepMillis, long workMillis) {
         for (int round = 0; round < 20; round++) {
             loop.roundBegins();
@@ -44,7 +44,7 @@ class BacklogTest {
         assertThat(waitedMillisAfterRounds(2, 30)).isEqualTo(500 + 20 * 32);
     }
 
-    /** A round that reads a full buffer and works on it for a millisecond; tells how long the bytes seem to have waited. */
+    /** Reads a full buffer, works for a millisecond, and returns the estimated wait of the bytes. */
     private long waitedMillisOfFullRead(long sleepMillis, int bytes) {
         loop.roundBegins();
         nowNanos += sleepMillis * MILLI;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Calls that a gate lets in, and calls that it refuses before they are read. */
+/** Calls that the admission hook admits, and calls that it sheds before decoding. */
 @ExtendWith(NoLeaks.class)
 class AdmissionHookTest {
 
@@ -30,7 +30,7 @@ class AdmissionHookTest {
     private final List<String> seen = Collections.synchronizedList(new ArrayList<>());
     private final List<Long> waits = Collections.synchronizedList(new ArrayList<>());
 
-    /** Refuses what it is asked for by name, with an answer that lies ready. */
+    /** Sheds the named methods with a pre-encoded response. */
     private final class Refusing implements AdmissionHook.PerLoop {
 
         private final EncodedResponse refused = new EncodedResponse(TestService.owners("refused"));
@@ -57,7 +57,7 @@ class AdmissionHookTest {
         }
     }
 
-    /** A server behind such a gate, with one event loop. */
+    /** A server with that hook and one event loop. */
     private final class Gated implements AutoCloseable {
 
         private final TestService service = new TestService();
@@ -99,7 +99,7 @@ class AdmissionHookTest {
         try (Gated gated = new Gated("owners");
                 RawClient raw = new RawClient(gated.server.address())) {
             byte[] call = RawClient.owners(form, 1, "x");
-            // What stands behind the head makes no sense: whoever read it would answer with an error.
+            // The bytes after the header are invalid, so decoding them would produce an error.
             for (int i = call.length - 8; i < call.length; i++) {
                 call[i] = (byte) 0xFF;
             }
@@ -143,7 +143,7 @@ class AdmissionHookTest {
             }
             await().until(() -> gated.server.stats().connectionsOpen() == 0);
             gated.service.held.remove().answer();
-            // Also where nobody is left to take the answer.
+            // Also when the client has disconnected.
             await().until(() -> seen.size() == 4 && seen.get(3).equals("answered owners"));
         }
     }
@@ -159,7 +159,7 @@ class AdmissionHookTest {
                 assertThat(raw.receive(form).owner()).isEqualTo("x");
             }
         }
-        // The first one on a connection may find the loop busy with accepting it.
+        // The first call on a connection may find the loop busy accepting it.
         assertThat(waits.subList(1, waits.size())).allMatch(nanos -> nanos < TimeUnit.MILLISECONDS.toNanos(80));
     }
 
@@ -195,7 +195,7 @@ class AdmissionHookTest {
     void aLoopKnowsHowLongItHasSlept() throws Exception {
         try (Gated gated = new Gated("none")) {
             LoopTimes times = gated.loops.times(gated.loops.group().next());
-            // A loop that is woken has slept until then.
+            // A loop that is woken was idle until then.
             for (int i = 0; i < 10; i++) {
                 await().pollDelay(java.time.Duration.ofMillis(30)).until(() -> true);
                 gated.loops.group().next().submit(() -> {}).get();

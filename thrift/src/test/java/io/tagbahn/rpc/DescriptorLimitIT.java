@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** A server whose process may open few files, and more connections than that. */
+/** A server with a low file descriptor limit and more connections than that. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the limit is set by ulimit")
 class DescriptorLimitIT {
 

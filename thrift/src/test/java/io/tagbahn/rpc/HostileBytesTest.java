@@ -25,14 +25,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What strangers and forgers send must cost neither memory nor the calls of others. */
+/** Malformed and forged input must not exhaust memory or affect other calls. */
 @ExtendWith(NoLeaks.class)
 class HostileBytesTest {
 
     private static final int FORGED_VALUES = 3;
     /**
-     * Far above what the test's own sockets, the allocator's arenas and garbage come to (up to 30 MB were seen), and far
-     * below what the messages claim: 2 GB and more.
+     * Far above the test's own sockets, allocator arenas and garbage (about 30 MB), and far below the 2 GB or more that
+     * the messages claim.
      */
     private static final long GROWTH_BYTES_MAX = 128L << 20;
 
@@ -45,7 +45,7 @@ class HostileBytesTest {
                         .usedDirectMemory();
     }
 
-    /** The message with a number in the place of what is there: the largest, a negative one, or one more. */
+    /** Replaces a number in the message with the maximum, a negative value, or one more. */
     private static byte[] forged(WireForm form, byte[] body, int at, int value) {
         if (form.compact()) {
             byte[] number = value == 0
@@ -73,7 +73,7 @@ class HostileBytesTest {
         int argumentsAt = form.compact() ? 4 + "tagDiscover".length() : 12 + "tagDiscover".length();
         try (ServerCase node = new ServerCase(RpcLimits.defaults());
                 RawClient good = node.raw()) {
-            good.send(RawClient.owners(form, 1, "first")); // so that the time-out of first frames is no matter
+            good.send(RawClient.owners(form, 1, "first")); // so that the first-frame timeout does not apply
             assertThat(good.receive(form).owner()).isEqualTo("first");
             long before = memoryBytes();
             RawClient raw = node.raw();
@@ -110,7 +110,7 @@ class HostileBytesTest {
         }
     }
 
-    /** What a thousand strangers begin with. */
+    /** The first bytes of a thousand invalid connections. */
     private static List<byte[]> beginnings() throws Exception {
         byte[] random = new byte[40];
         new SplittableRandom(3).nextBytes(random);
@@ -144,7 +144,7 @@ class HostileBytesTest {
                 try {
                     stranger.send(beginnings.get(i % beginnings.size()));
                 } catch (SocketException e) {
-                    // Closed before all of it was sent: that is what is asked for.
+                    // Closed before everything was sent, as expected.
                     assertThat(stranger.closedByServer()).isTrue();
                 }
                 if (i % 10 == 0) {

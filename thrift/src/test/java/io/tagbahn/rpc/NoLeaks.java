@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Fails a test class after which a Netty buffer was collected that nobody had released. */
+/** Fails a test class if a Netty buffer was garbage-collected without being released. */
 final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
 
     private static final Queue<String> LEAKS = new ConcurrentLinkedQueue<>();
@@ -44,7 +44,7 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
     public void afterAll(ExtensionContext context) {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
-            // Leaks are reported when the next buffer is made.
+            // Leaks are reported on the next allocation.
             PooledByteBufAllocator.DEFAULT.directBuffer().release();
             io.netty.buffer.ByteBufAllocator.DEFAULT.directBuffer().release();
         }

@@ -21,7 +21,7 @@ import org.apache.thrift.transport.TIOStreamTransport;
 import org.apache.thrift.transport.TMemoryBuffer;
 import org.apache.thrift.transport.TTransport;
 
-/** A blocking socket to a server, with libthrift's own protocols for what goes over it. */
+/** A blocking client socket that uses libthrift's own protocols. */
 public final class RawClient implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -37,7 +37,7 @@ public final class RawClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /** A reply, or the error in its place. */
+    /** A reply or an error. */
     record Reply(String method, int sequenceId, TSerializable body) {
 
         String owner() {
@@ -87,7 +87,7 @@ public final class RawClient implements AutoCloseable {
         socket.getOutputStream().write(bytes);
     }
 
-    /** Sends what the server is to close at, some of it perhaps into a connection that is gone; waits for the close. */
+    /** Sends bytes that should make the server close, tolerating write failures, and waits for the close. */
     boolean closesOn(byte[] bytes) throws IOException {
         try {
             send(bytes);
@@ -101,7 +101,7 @@ public final class RawClient implements AutoCloseable {
         socket.getOutputStream().write(bytes, offset, length);
     }
 
-    /** Reads one reply of owners. */
+    /** Reads one reply to {@code owners}. */
     Reply receive(WireForm form) throws IOException, TException {
         TTransport transport;
         if (form.framed()) {
@@ -122,12 +122,12 @@ public final class RawClient implements AutoCloseable {
         return new Reply(head.name, head.seqid, result);
     }
 
-    /** Reads one frame, whatever is in it. */
+    /** Reads and discards one frame. */
     void skipFrame() throws IOException {
         in.readFully(new byte[in.readInt()]);
     }
 
-    /** Waits for the server to close; whatever it sends before is dropped. */
+    /** Waits for the server to close, discarding anything it sends. */
     boolean closedByServer() throws IOException {
         byte[] sink = new byte[8192];
         try {

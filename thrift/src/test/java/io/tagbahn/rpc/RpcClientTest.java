@@ -73,14 +73,14 @@ class RpcClientTest {
         return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
-    /** Accepts a connection and waits until a whole frame has come. */
+    /** Accepts a connection and waits for a complete frame. */
     private static Socket acceptCall(ServerSocket listener) throws IOException {
         Socket socket = listener.accept();
         readCall(socket);
         return socket;
     }
 
-    /** An answer that is sent before its call has come would be one that nobody waits for. */
+    /** A response sent before its call arrives would match no pending call. */
     private static void readCall(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         in.readFully(new byte[in.readInt()]);
@@ -99,7 +99,7 @@ class RpcClientTest {
     @Test
     void callWithoutAServerIsUnreachableAtOnceWhereItShallFail() throws Exception {
         try (RpcClient client = client(closedPort(), FAIL)) {
-            for (int i = 0; i < 5; i++) { // those that come before the next attempt too are told why
+            for (int i = 0; i < 5; i++) { // calls made before the next attempt also get the cause
                 assertThatThrownBy(() -> owners(client, "x", LONG).join())
                         .cause()
                         .isInstanceOf(Unreachable.class)
@@ -169,7 +169,7 @@ class RpcClientTest {
         }
     }
 
-    /** As where something on the way has forgotten it: TCP itself would find out after a quarter of an hour. */
+    /** As when a middlebox drops the connection's state. TCP alone would notice after 15 minutes. */
     @Test
     void connectionOnWhichNothingComesIsReplaced() throws Exception {
         try (ServerSocket listener = listener();
@@ -336,7 +336,7 @@ class RpcClientTest {
                 RpcClient client = client(server.address(), CONFIG)) {
             loops.group().forEach(loop -> keepBusy(loop, over));
             CompletableFuture<String> last = owners(client, "x", LONG);
-            for (int i = 0; i < 50; i++) { // a second each where tasks go first
+            for (int i = 0; i < 50; i++) { // takes a second each if tasks run first
                 last = last.thenCompose(answer -> owners(client, "x", LONG));
             }
             assertThat(last).succeedsWithin(LONG);

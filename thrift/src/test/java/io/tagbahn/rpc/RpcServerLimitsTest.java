@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RpcServerLimitsTest {
 
     private static final RpcLimits LIMITS = RpcLimits.defaults();
-    /** Short for a test, and longer than a busy machine keeps a thread waiting between two lines of one. */
+    /** Short enough for a test, but longer than a scheduling delay on a busy machine. */
     private static final Duration SHORT = Duration.ofSeconds(1);
 
     private static byte[] tagDiscover(WireForm form, int tags) throws Exception {
@@ -44,7 +44,7 @@ class RpcServerLimitsTest {
         return RawClient.message(form, TMessageType.CALL, "tagDiscover", 1, new Discovery.tagDiscover_args(query));
     }
 
-    /** A call whose unknown field 9 holds lists inside each other. */
+    /** A call whose unknown field 9 holds nested lists. */
     private static byte[] nested(WireForm form, int lists) throws Exception {
         TMemoryBuffer buffer = new TMemoryBuffer(1024);
         TProtocol protocol = RawClient.protocol(form, buffer);
@@ -88,7 +88,7 @@ class RpcServerLimitsTest {
             if (form.framed()) {
                 expectRefused(raw, form, nested(form, 100_000));
             } else {
-                // Closed long before its end: the rest may meet a connection that is gone, and the answer be lost.
+                // The server closes early, so the remaining writes may fail and the response may be lost.
                 assertThat(raw.closesOn(nested(form, 100_000))).isTrue();
             }
         }
@@ -349,12 +349,12 @@ class RpcServerLimitsTest {
                 RawClient raw = node.raw()) {
             raw.socket().setReceiveBufferSize(1 << 16);
             for (int i = 0; i < calls; i++) {
-                raw.send(RawClient.owners(WireForm.FRAMED_BINARY, i % 200, text + i)); // some numbers come twice
+                raw.send(RawClient.owners(WireForm.FRAMED_BINARY, i % 200, text + i)); // some ids are repeated
             }
             await().until(() -> node.service.held.size() == calls);
             node.service.held.forEach(TestService.Held::answer);
             await().until(() -> node.server.stats().callsInFlight() == 0);
-            // What the system's own buffers take is gone already; 30 MB would be encoded without a bound.
+            // This includes what the OS buffers took. Without a bound, 30 MB would be encoded.
             assertThat(node.server.stats().bytesOut()).isLessThan(12L << 20);
             List<Integer> twice = new ArrayList<>();
             for (int i = 0; i < calls; i++) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Methods of the IDL with answers that tests can tell apart, and calls that end when a test says so. */
+/** IDL methods with distinguishable responses, and calls that the test completes. */
 final class TestService {
 
     final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
@@ -21,7 +21,10 @@ final class TestService {
         }
     }
 
-    /** owners answers its tag; one that begins with "hold" waits, one with "fail" fails; tagDiscover its tags. */
+    /**
+     * {@code owners} returns its tag, but waits if it starts with "hold" and fails if it starts with "fail".
+     * {@code tagDiscover} returns its tags.
+     */
     RpcService service() {
         return RpcService.builder()
                 .method("owners", Discovery.owners_args::new, (arguments, call) -> owners(arguments))

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Calls over real sockets, and what their failures say. */
+/** HTTP calls over real sockets, and how their failures are classified. */
 final class HttpCallsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

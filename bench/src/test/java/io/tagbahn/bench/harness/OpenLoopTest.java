@@ -13,7 +13,7 @@ final class OpenLoopTest {
 
     private static final long TICK_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** Goes on by a little whenever it is read. */
+    /** Advances slightly on every read. */
     private final AtomicLong nowNanos = new AtomicLong();
 
     private long tick() {
@@ -43,7 +43,7 @@ final class OpenLoopTest {
                     return CompletableFuture.completedFuture("x");
                 })
                 .run(Duration.ofSeconds(1));
-        // Fifty were due while nothing could be sent; half of them more than half the pause ago.
+        // Fifty calls were due during the pause; half of them waited for more than half of it.
         long half = outcome.latencyNanos().getCountBetweenValues(pause.toNanos() / 2, LoopOutcome.LATENCY_NANOS_MAX);
         assertThat(half).isBetween(20L, 35L);
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Clusters within this process. */
+/** Starts clusters in this process. */
 public final class TestingClusters implements ClusterStarter {
 
     private static final Duration READY_MAX = Duration.ofSeconds(60);
@@ -24,7 +24,7 @@ public final class TestingClusters implements ClusterStarter {
         this.folder = folder;
     }
 
-    /** How many were started. */
+    /** The number of clusters started. */
     public int started() {
         return started;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Loads, short ones, on nodes in this process; what makes the load and the echo are processes of their own. */
+/** Short load runs against in-process nodes. The load generator and the echo server are separate processes. */
 @Tag("slow")
 final class LoadBenchIT {
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What the load tells of answers, and what callers do that are refused. */
+/** How the load generator counts responses, and how its callers react to rejection. */
 class RawLoadTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that is measured, small, on nodes in processes of their own. */
+/** Runs every scale measurement at a small size, with nodes in separate processes. */
 @Tag("slow")
 final class ScaleBenchIT {
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the ring says of messages. */
+/** Message counts predicted from the ring. */
 final class ScaleModelTest {
 
     @Test

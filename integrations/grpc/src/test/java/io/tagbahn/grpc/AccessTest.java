@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Channels of gRPC and a node that wants tokens and TLS. */
+/** gRPC channels with a node that requires tokens and TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
 
@@ -94,7 +94,7 @@ class AccessTest {
                 .until(() -> WhoService.ask(channel).equals("a"));
     }
 
-    /** In the end: on a busy machine a first handshake may take too long, which is UNAVAILABLE. */
+    /** Retries: on a busy machine the first handshake may time out with UNAVAILABLE. */
     private static void fails(ManagedChannel channel, Status.Code code, String saying) {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThatThrownBy(() -> WhoService.ask(channel))

@@ -85,7 +85,7 @@ class HealthCheckTest {
     @Test
     void aServerIsHandedOutWhileItSaysThatItServes() {
         register("whole", "");
-        register("books", BOOKS); // of which the server knows nothing yet
+        register("books", BOOKS); // the server does not know this service yet
         awaitHandedOut("books", false);
         assertThat(isHandedOut("whole"))
                 .as("its health is SERVING from the start")
@@ -101,7 +101,7 @@ class HealthCheckTest {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
         awaitHandedOut("whole", true);
 
-        health.enterTerminalState(); // as servers do that end: NOT_SERVING, whatever else is said
+        health.enterTerminalState(); // as on server shutdown: NOT_SERVING regardless of later updates
         awaitHandedOut("whole", false);
         awaitHandedOut("books", false);
     }

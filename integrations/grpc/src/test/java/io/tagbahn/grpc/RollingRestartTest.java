@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls over a channel while each of three nodes and each of three servers, all processes of their own, is replaced. */
+/** Calls over a channel during a rolling restart of three nodes and three servers, each a separate process. */
 class RollingRestartTest {
 
     private static final Logger log = LoggerFactory.getLogger(RollingRestartTest.class);
@@ -40,7 +40,7 @@ class RollingRestartTest {
             ManagedChannel channel = Grpc.newChannelBuilder("tagbahn:///books", InsecureChannelCredentials.create())
                     .defaultLoadBalancingPolicy("round_robin")
                     .build();
-            // The first one connects, and is no measure of the others.
+            // The first call includes connection setup, so it is not measured.
             assertThat(WhoService.ask(channel)).startsWith("old-");
             try (SteadyCalls calls = new SteadyCalls(() -> WhoService.ask(channel))) {
                 for (int i = 0; i < 3; i++) {

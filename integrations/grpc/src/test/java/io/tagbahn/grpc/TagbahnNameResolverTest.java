@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Channels of gRPC to services of a registry, over real sockets. */
+/** gRPC channels to registered services, over real sockets. */
 class TagbahnNameResolverTest {
 
     private static final Logger log = LoggerFactory.getLogger(TagbahnNameResolverTest.class);
@@ -161,7 +161,7 @@ class TagbahnNameResolverTest {
 
     @Test
     void theServiceConfigOfTheInstancesIsTheChannels() {
-        // No call can be as quick as this one has to be.
+        // No call can meet this timeout.
         String config = "{\"methodConfig\":[{\"name\":[{\"service\":\"Who\"}],\"timeout\":\"0.000000001s\"}]}";
         serve("slow", "a", List.of(), Map.of("grpc.service-config", config));
         assertThatThrownBy(() -> WhoService.ask(channel("tagbahn:///slow")))
@@ -237,7 +237,7 @@ class TagbahnNameResolverTest {
             channel.passTime();
             assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1", "/10.0.0.2:1");
 
-            channel.refresh(); // the same addresses are not told again
+            channel.refresh(); // unchanged addresses are not reported again
             dns.put("b.test", "10.0.0.3");
             channel.refresh();
             assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1", "/10.0.0.3:1");

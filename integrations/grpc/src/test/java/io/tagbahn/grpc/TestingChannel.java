@@ -18,7 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
-/** A channel as its resolver sees it, with host names and time in the hands of the test. */
+/** The channel side of a resolver, with DNS and time controlled by the test. */
 final class TestingChannel extends NameResolver.Listener2 implements AutoCloseable {
 
     private final Queue<NameResolver.ResolutionResult> results = new ConcurrentLinkedQueue<>();
@@ -69,7 +69,7 @@ final class TestingChannel extends NameResolver.Listener2 implements AutoCloseab
         throw error.asRuntimeException();
     }
 
-    /** What it is told next, sorted. */
+    /** The next addresses that the resolver reports, sorted. */
     List<String> nextAddresses() {
         await().atMost(Duration.ofSeconds(30)).until(() -> !results.isEmpty());
         return results.remove().getAddressesOrError().getValue().stream()
@@ -79,7 +79,7 @@ final class TestingChannel extends NameResolver.Listener2 implements AutoCloseab
                 .toList();
     }
 
-    /** Runs what waits for its time. */
+    /** Runs the scheduled tasks. */
     void passTime() {
         List.copyOf(timer.getQueue()).forEach(Runnable::run);
     }

@@ -10,14 +10,14 @@ import io.tagbahn.testing.ChildProcess;
 import java.time.Duration;
 import java.util.List;
 
-/** A server of the service {@code books} that is registered until it is told to end. */
+/** A {@code books} server that stays registered until it is terminated. */
 final class WhoProcess {
 
     private static final Duration DRAIN = Duration.ofMillis(1_500);
 
     private WhoProcess() {}
 
-    /** @param arguments the registry's nodes, and who the server is */
+    /** @param arguments the registry addresses and the server's name */
     public static void main(String[] arguments) throws InterruptedException {
         RegistryClient registry = RegistryClient.connect(arguments[0]);
         Server server = WhoService.start(arguments[1]);

@@ -17,7 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** A service with one method, which answers who answered it. */
+/** A service whose only method returns the server's name. */
 final class WhoService {
 
     private static final MethodDescriptor<String, String> WHO = MethodDescriptor.<String, String>newBuilder()

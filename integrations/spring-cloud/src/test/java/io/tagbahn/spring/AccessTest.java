@@ -29,7 +29,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
-/** Applications of Spring Boot and a node that wants tokens and TLS. */
+/** Spring Boot applications with a node that requires tokens and TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
 
@@ -114,7 +114,7 @@ class AccessTest {
             log.events.clear();
 
             registry.revoke(token);
-            register("maps", "10.0.0.7:8080"); // a watch is refused when its wait ends
+            register("maps", "10.0.0.7:8080"); // a watch is rejected when its long poll ends
             await().atMost(PATIENCE).until(() -> log.events.size() >= 3);
             assertThat(log.events)
                     .filteredOn(event -> event.getLevel().equals(Level.WARN))
@@ -129,7 +129,7 @@ class AccessTest {
         }
     }
 
-    /** What the client logs of its watches: a line for each failure. Made after the application, which resets the log. */
+    /** Captures the client's watch log, one line per failure. Create it after the application, which resets logging. */
     private static final class FeedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
         private final Queue<ILoggingEvent> events = new ConcurrentLinkedQueue<>();
         private final Logger logger = (Logger) LoggerFactory.getLogger("io.tagbahn.client.calls.RegistryFeed");

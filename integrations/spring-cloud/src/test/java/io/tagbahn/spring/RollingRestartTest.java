@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
-/** Calls through the load balancer while each of three nodes and of three applications, all processes of their own, is replaced. */
+/**
+ * Calls through the load balancer during a rolling restart of three nodes and three applications, each a separate
+ * process.
+ */
 class RollingRestartTest {
 
     private static final Logger log = LoggerFactory.getLogger(RollingRestartTest.class);
@@ -34,7 +37,7 @@ class RollingRestartTest {
             }
             ConfigurableApplicationContext consumer = Shop.consumer(cluster.addresses());
             RestClient client = consumer.getBean(RestClient.Builder.class).build();
-            // The first one connects, and is no measure of the others.
+            // The first call includes connection setup, so it is not measured.
             assertThat(client.get().uri("http://shop/who").retrieve().body(String.class))
                     .startsWith("old-");
             try (consumer;

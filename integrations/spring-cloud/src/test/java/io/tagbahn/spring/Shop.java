@@ -17,12 +17,12 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Applications of the tests: one that is called, and one that calls it. */
+/** Test applications: a provider and its consumer. */
 final class Shop {
 
     private Shop() {}
 
-    /** Answers who it is. */
+    /** Returns its own name. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @RestController
@@ -36,7 +36,7 @@ final class Shop {
         }
     }
 
-    /** Calls by the name of the service. */
+    /** Calls the provider by service name. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class Consumer {
@@ -47,7 +47,7 @@ final class Shop {
         }
     }
 
-    /** Has a client of the registry that it makes itself. */
+    /** Creates its own registry client. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class WithOwnClient {
@@ -70,9 +70,9 @@ final class Shop {
     }
 
     /**
-     * The one that is called, in a process of its own until it is told to end.
+     * Runs the provider as a separate process until it is terminated.
      *
-     * @param arguments the registry's nodes, and who the application is
+     * @param arguments the registry addresses and the application's name
      */
     public static void main(String[] arguments) {
         application(Provider.class, WebApplicationType.SERVLET)
@@ -100,8 +100,8 @@ final class Shop {
                 "--shop.version=" + version,
                 "--server.address=127.0.0.1",
                 "--server.port=0",
-                // The node that tests run in this process brings parts of OpenTelemetry, of which Boot makes beans that
-                // lack others.
+                // The in-process node adds parts of OpenTelemetry, from which Spring Boot creates beans with missing
+                // dependencies.
                 "--spring.autoconfigure.exclude=org.springframework.boot.actuate.autoconfigure.logging."
                         + "OpenTelemetryLoggingAutoConfiguration",
                 "--spring.main.banner-mode=off",

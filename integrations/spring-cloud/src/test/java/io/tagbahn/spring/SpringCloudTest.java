@@ -41,7 +41,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Hooks;
 
-/** Applications of Spring Boot with a registry, over real sockets. */
+/** Spring Boot applications with a registry, over real sockets. */
 class SpringCloudTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -52,7 +52,7 @@ class SpringCloudTest {
     private RegistryCluster cluster;
     private RegistryClient registry;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    /** What Reactor would log, for want of somebody who hears of it. */
+    /** Errors that Reactor would log because no subscriber receives them. */
     private final Queue<Throwable> dropped = new ConcurrentLinkedQueue<>();
 
     @BeforeEach

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application that traces, and a node that sends its spans to a collector. */
+/** A traced application, and a node that exports its spans to a collector. */
 class TracingTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

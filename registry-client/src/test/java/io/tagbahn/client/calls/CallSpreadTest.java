@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who gets how many calls, by simulation: callers as they are, hosts and time of the test. */
+/** Simulates load distribution with real callers, stub hosts and virtual time. */
 final class CallSpreadTest {
 
     private final SteppedTime time = new SteppedTime(42);
@@ -28,7 +28,7 @@ final class CallSpreadTest {
     private final Map<InstanceId, Stub> stubs = new HashMap<>();
     private final SplittableRandom random = new SplittableRandom(7);
 
-    /** A host that serves some calls at once and rejects the others. */
+    /** A host that serves a limited number of concurrent calls and rejects the rest. */
     private static final class Stub {
         private final int limit;
         private final Duration serviceTime;
@@ -59,7 +59,7 @@ final class CallSpreadTest {
         return answer;
     }
 
-    /** Calls at a rate, at random moments, from callers in turn; returns how many failed. */
+    /** Sends calls at the given rate, at random times, from each caller in turn. Returns the number of failures. */
     private int load(List<Caller> callers, int perSecond, Duration duration) {
         List<CompletableFuture<String>> answers = offer(callers, perSecond, duration);
         time.pass(Duration.ofSeconds(2));
@@ -99,7 +99,7 @@ final class CallSpreadTest {
         return stub == null ? 0 : stub.served;
     }
 
-    /** FF-26: a rolling deploy of lists that change all the time. */
+    /** A rolling deployment changes the host list continuously. */
     @Test
     void loadStaysEvenWhileTheListChanges() {
         List<Instance> hosts = TestingHosts.hosts(10);
@@ -109,7 +109,7 @@ final class CallSpreadTest {
         List<Instance> order = new ArrayList<>(hosts);
         for (int round = 0; round < 50; round++) {
             Collections.shuffle(order, new Random(round));
-            list.list(order.subList(1, order.size())); // one is away for a moment
+            list.list(order.subList(1, order.size())); // one host is briefly absent
             answers.addAll(offer(callers, 2_000, Duration.ofMillis(10)));
             list.list(order);
             answers.addAll(offer(callers, 2_000, Duration.ofMillis(190)));
@@ -122,7 +122,7 @@ final class CallSpreadTest {
         assertThat((double) load.getMin()).isGreaterThan(0.9 * load.getAverage());
     }
 
-    /** FF-26: callers that have just begun, with the same list. */
+    /** Newly started callers all have the same list. */
     @Test
     void freshCallersDoNotAllBeginWithTheSameHost() {
         List<Instance> hosts = TestingHosts.hosts(10);
@@ -163,7 +163,7 @@ final class CallSpreadTest {
         list.list(all);
         load(callers, 1_000, Duration.ofSeconds(1));
         long first = served(fresh);
-        assertThat(first).isBetween(10L, 60L); // a full share were 200
+        assertThat(first).isBetween(10L, 60L); // a full share would be 200
         load(callers, 1_000, Duration.ofSeconds(10));
         long before = served(fresh);
         load(callers, 1_000, Duration.ofSeconds(2));
@@ -178,7 +178,8 @@ final class CallSpreadTest {
         load(callers, 500, Duration.ofSeconds(4));
         list.list(TestingHosts.hosts(3));
         load(callers, 500, Duration.ofMillis(400));
-        assertThat(served(TestingHosts.host(2))).isBetween(40L, 95L); // a third were 67, twelve of each caller 160
+        assertThat(served(TestingHosts.host(2))).isBetween(40L, 95L); // a third would be 67; twelve per caller would be
+        // 160
     }
 
     @Test
@@ -195,10 +196,10 @@ final class CallSpreadTest {
         offer(callers, 200, Duration.ofSeconds(4));
         sick.served = 0;
         offer(callers, 200, Duration.ofSeconds(5));
-        assertThat(sick.served).isBetween(280L, 400L); // a third were 333
+        assertThat(sick.served).isBetween(280L, 400L); // a third would be 333
     }
 
-    /** One of eight hangs for seven seconds, like a process that is out of memory, until it is started again. */
+    /** One of eight hosts hangs for seven seconds, like a process that is out of memory, and then restarts. */
     @Test
     void hostThatHangsCostsFewCallsTheirTime() {
         List<Instance> hosts = TestingHosts.hosts(8);
@@ -216,10 +217,10 @@ final class CallSpreadTest {
         load(callers, 60, Duration.ofSeconds(20));
         assertThat(failed(answers)).isZero();
         assertThat(hung.asked).as("two before it shows, a probe at a time").isLessThanOrEqualTo(6);
-        assertThat(well.served).as("of 20 s").isGreaterThan(90); // an eighth were 150
+        assertThat(well.served).as("of 20 s").isGreaterThan(90); // an eighth would be 150
     }
 
-    /** FF-12: one small instance in the callers' zone, nine idle ones elsewhere. */
+    /** One small instance is in the callers' zone; nine idle ones are elsewhere. */
     @Test
     void loneLocalHostTakesWhatItBearsAndTheOthersTheRest() {
         List<Instance> hosts = new ArrayList<>();
@@ -229,11 +230,11 @@ final class CallSpreadTest {
         }
         List<Caller> callers = callers(5, CallerConfig.defaults().near(TestingHosts.zone("a")));
         list.list(hosts);
-        int perSecond = 1_500; // three times what one bears
+        int perSecond = 1_500; // three times one host's capacity
         int failed = load(callers, perSecond, Duration.ofSeconds(20));
         double calls = served(hosts).getSum();
         assertThat(failed / calls).isLessThan(0.01);
-        // The rule: as much as it bears, a third here, and not far below.
+        // The local host gets close to its capacity, here a third of the calls.
         assertThat(served(hosts.get(0)) / calls).isBetween(0.2, 0.34);
 
         List<Instance> more = new ArrayList<>(hosts);
@@ -242,7 +243,7 @@ final class CallSpreadTest {
             stubs.put(more.get(i).id(), new Stub(10, Duration.ofMillis(20)));
         }
         list.list(more);
-        load(callers, perSecond, Duration.ofSeconds(15)); // they start slowly
+        load(callers, perSecond, Duration.ofSeconds(15)); // slow start
         stubs.values().forEach(stub -> stub.served = 0);
         failed = load(callers, perSecond, Duration.ofSeconds(10));
         calls = served(more).getSum();
@@ -254,7 +255,7 @@ final class CallSpreadTest {
         assertThat(local / calls).isGreaterThan(0.9);
     }
 
-    /** The same with callers so many that each has a call under way now and then only. */
+    /** The same with so many callers that each rarely has a call in flight. */
     @Test
     void manyCallersThatCallRarelyDoNotOverrunTheLocalHostEither() {
         List<Instance> hosts = new ArrayList<>();
@@ -274,7 +275,7 @@ final class CallSpreadTest {
         assertThat(rejected / calls).isLessThan(0.15);
     }
 
-    /** What is near and slow is no better than what is far and fast. */
+    /** A slow local host is not preferred to a fast remote one. */
     @Test
     void localHostThatBecomesSlowUnderLoadIsSpared() {
         Instance local = TestingHosts.host(0, "a");

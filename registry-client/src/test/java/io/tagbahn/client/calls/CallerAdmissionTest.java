@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a call has to get past: its deadline, the bulkhead, and the end of the caller. */
+/** Admission of calls: the deadline, the bulkhead and a closed caller. */
 final class CallerAdmissionTest extends CallerFixture {
 
     @Test

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 
-/** Callers in stepped time, and hosts that do as a test says; no test may leave a call pending. */
+/** Callers in virtual time with scripted hosts. No test may leave a call pending. */
 abstract class CallerFixture {
 
     static final RetryConfig AT_ONCE = RetryConfig.defaults().withBackoff(Duration.ofMillis(1), Duration.ofMillis(1));
@@ -56,7 +56,7 @@ abstract class CallerFixture {
         return new CompletableFuture<>();
     }
 
-    /** The failure by which a call has ended. */
+    /** The exception that a call failed with. */
     static Throwable failure(CompletableFuture<?> answer) {
         assertThat(answer).isCompletedExceptionally();
         try {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a caller makes of the registry's lists. */
+/** How a caller handles instance lists from the registry. */
 final class CallerHostsTest extends CallerFixture {
 
     @Test

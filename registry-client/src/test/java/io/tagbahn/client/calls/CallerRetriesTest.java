@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What may be repeated (FF-34). */
+/** Which failures may be retried. */
 final class CallerRetriesTest extends CallerFixture {
 
     @Test

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What spares hosts that fail or are full: breaker, budget, throttle and ejection. */
+/** Protection of failing or overloaded hosts: circuit breaker, retry budget, throttle and ejection. */
 final class CallerSparingTest extends CallerFixture {
 
     @Test
@@ -42,7 +42,7 @@ final class CallerSparingTest extends CallerFixture {
         assertThat(caller.hosts()).extracting(HostView::breaker).containsOnly("OPEN");
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
                 .isInstanceOf(CallRejected.class);
-        time.pass(Duration.ofMillis(200)); // a tenth of what a breaker is open for
+        time.pass(Duration.ofMillis(200)); // a tenth of the breaker's open time
         for (int i = 0; i < 10; i++) {
             assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
         }
@@ -64,7 +64,7 @@ final class CallerSparingTest extends CallerFixture {
         assertThat(asked).hasSize(3); // one for each
     }
 
-    /** FF-01, through everything: cancelled, interrupted and thrown away probes give their place back. */
+    /** End to end: cancelled, interrupted and discarded probes release their permit. */
     @Test
     void probesThatAreGivenUpGiveTheirPlaceBack() {
         for (int trial = 0; trial < 1_000; trial++) {

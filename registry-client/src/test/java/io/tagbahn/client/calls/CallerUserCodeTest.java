@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The user's functions and listeners: where they run, and what comes of their failures. */
+/** User functions and listeners: which thread runs them, and how their failures are handled. */
 final class CallerUserCodeTest extends CallerFixture {
 
     @Test
@@ -65,7 +65,7 @@ final class CallerUserCodeTest extends CallerFixture {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the user's mistake
+    @SuppressWarnings("NullAway") // simulates a user error
     void failureThatCannotBeClassifiedIsOfItsUsualKind() {
         Function<Throwable, FailureKind> silent = error -> null;
         Function<Throwable, FailureKind> throwing = error -> {
@@ -84,7 +84,7 @@ final class CallerUserCodeTest extends CallerFixture {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the user's mistake
+    @SuppressWarnings("NullAway") // simulates a user error
     void functionThatReturnsNoStageFailsItsCall() {
         Caller caller = callerOf(1, CallerConfig.defaults());
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, host -> null)))

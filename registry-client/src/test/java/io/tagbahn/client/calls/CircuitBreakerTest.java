@@ -18,7 +18,7 @@ final class CircuitBreakerTest {
     private static final BreakerConfig CONFIG = BreakerConfig.defaults().withOpenFor(OPEN_FOR);
     private static final int TRIALS = 1_000;
 
-    private final SteppedTime time = new SteppedTime(Long.MAX_VALUE - 1_000_000_000L); // wraps around on the way
+    private final SteppedTime time = new SteppedTime(Long.MAX_VALUE - 1_000_000_000L); // overflows during the test
     private final List<String> changes = new ArrayList<>();
     private final CircuitBreaker breaker = new CircuitBreaker(CONFIG, time, (from, to) -> changes.add(from + ">" + to));
 
@@ -139,7 +139,7 @@ final class CircuitBreakerTest {
         assertThat(breaker.state()).isEqualTo(State.CLOSED);
     }
 
-    /** FF-01: probes that are cancelled, interrupted, thrown away or forgotten never leave it stuck. */
+    /** Cancelled, interrupted, discarded or forgotten probes never leave the breaker stuck. */
     @Test
     void whateverProbesDoCallsFlowWithinTwoWaits() {
         for (int trial = 0; trial < TRIALS; trial++) {
@@ -150,7 +150,7 @@ final class CircuitBreakerTest {
                 tried.failed(tried.acquire());
             }
             Deque<Long> held = new ArrayDeque<>();
-            // An outage: probes fail, are given back, or are forgotten; some are heard of late.
+            // An outage: probes fail, are released or are forgotten; some report late.
             for (int step = 0; step < 100; step++) {
                 now.pass(Duration.ofMillis(random.nextInt(500)));
                 long permit = tried.acquire();
@@ -159,7 +159,7 @@ final class CircuitBreakerTest {
                         case 0 -> tried.failed(permit);
                         case 1 -> tried.released(permit);
                         case 2 -> held.add(permit);
-                        default -> {} // forgotten for ever
+                        default -> {} // never completed
                     }
                 }
                 if (!held.isEmpty() && random.nextInt(3) == 0) {
@@ -171,7 +171,7 @@ final class CircuitBreakerTest {
                     }
                 }
             }
-            // The host is well again.
+            // The host has recovered.
             long healedNanos = now.getAsLong();
             while (tried.state() != State.CLOSED) {
                 now.pass(Duration.ofMillis(10));

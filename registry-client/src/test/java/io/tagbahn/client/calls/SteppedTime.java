@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 
-/** Time that passes when the test says so, and what was to be done in it, in order. */
+/** A manually advanced clock and scheduler. Tasks run in time order. */
 final class SteppedTime implements Scheduler, LongSupplier {
 
     private final PriorityQueue<Task> tasks =
@@ -38,7 +38,7 @@ final class SteppedTime implements Scheduler, LongSupplier {
         return () -> tasks.remove(task);
     }
 
-    /** Time passes. */
+    /** Advances time. */
     void pass(Duration duration) {
         long endNanos = nowNanos + duration.toNanos();
         for (Task next = tasks.peek(); next != null && next.dueNanos() <= endNanos; next = tasks.peek()) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** A list of hosts that the test changes, and callers of them in stepped time. */
+/** A host list controlled by the test, and callers for it in virtual time. */
 final class TestingHosts implements HostFeed {
 
     static final CallTarget BOOKS = CallTarget.named("books");

@@ -17,7 +17,7 @@ class AdaptiveThrottleTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AdaptiveThrottle throttle = AdaptiveThrottle.standard(nanos::get, new SplittableRandom(11));
 
-    /** A server that accepts so many requests in each second, of a caller that makes a thousand. */
+    /** Simulates a caller that makes 1,000 requests per second to a server that accepts the given number. */
     private int sentIn(int seconds, int acceptedPerSecond) {
         int sent = 0;
         for (int second = 0; second < seconds; second++) {

@@ -50,7 +50,7 @@ class RetryBudgetTest {
         passes(Duration.ofSeconds(5));
         called(500);
         assertThat(granted(budget::tryRetry)).isEqualTo(100);
-        passes(Duration.ofMillis(5_500)); // the first calls and repetitions have left
+        passes(Duration.ofMillis(5_500)); // the first calls and retries have left the window
         assertThat(granted(budget::tryRetry)).isEqualTo(100);
         passes(Duration.ofMinutes(10));
         assertThat(granted(budget::tryRetry)).isEqualTo(100);

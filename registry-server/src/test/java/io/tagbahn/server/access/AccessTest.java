@@ -154,7 +154,7 @@ class AccessTest {
             }
             bestNanos = Math.min(bestNanos, System.nanoTime() - startNanos);
         }
-        // Far above what it takes, and far below what a hash that is slow by design would.
+        // Far above the real cost, and far below that of a deliberately slow hash.
         assertThat(bestNanos / 100_000).as("nanoseconds of a check").isLessThan(20_000);
     }
 

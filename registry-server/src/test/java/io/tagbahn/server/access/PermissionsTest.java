@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What limits come to, over an ontology with works of art, and with money beside them. */
+/** Token restrictions, over an ontology of works of art and of money. */
 class PermissionsTest {
 
     private static final String NS = "http://example.org/works#";

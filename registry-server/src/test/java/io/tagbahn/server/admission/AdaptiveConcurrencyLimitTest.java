@@ -16,7 +16,7 @@ final class AdaptiveConcurrencyLimitTest {
 
     private long nowNanos;
 
-    /** Keeps as many calls waiting as find room, each of which takes so long, for a while. */
+    /** Keeps the limit saturated for a while with calls of the given latency. */
     private void load(AdaptiveConcurrencyLimit limit, long tookNanos, Duration length) {
         long endNanos = nowNanos + length.toNanos();
         while (nowNanos < endNanos) {

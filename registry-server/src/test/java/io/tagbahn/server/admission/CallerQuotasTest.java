@@ -30,7 +30,7 @@ final class CallerQuotasTest {
         }
     }
 
-    /** Has a caller make so many calls a second at each node; answers how many were let in. */
+    /** Makes calls at the given rate per node and returns how many were admitted. */
     private long run(int seconds, boolean reachable, double... perSecond) {
         long let = 0;
         double[] due = new double[perSecond.length];
@@ -93,7 +93,7 @@ final class CallerQuotasTest {
     void whoeverWasQuietMayMakeABurst() {
         nodes(2);
         run(5, true, 10, 0);
-        // Within a second, its burst and what its account gets meanwhile.
+        // Within one second: the burst plus that second's refill.
         assertThat(run(1, true, 3_000, 0)).isBetween(2_300L, 3_000L);
     }
 

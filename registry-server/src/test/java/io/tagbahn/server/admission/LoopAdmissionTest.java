@@ -16,7 +16,7 @@ final class LoopAdmissionTest {
     private static final long SEED = 7;
     private static final double ANSWER_NANOS = 30_000;
     private static final double REFUSAL_NANOS = 700;
-    /** What the loop gets done in a second, if it does nothing else. */
+    /** The loop's maximum calls per second. */
     private static final double CAPACITY = 1e9 / ANSWER_NANOS;
 
     private static final long DEADLINE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -90,7 +90,7 @@ final class LoopAdmissionTest {
         assertThat(loop.tally(Criticality.CRITICAL).inTime).isEqualTo(loop.tally(Criticality.CRITICAL).offered);
     }
 
-    /** As when many services register at once with a node that has just started. */
+    /** For example, when many services register at once with a newly started node. */
     @Test
     void leasesThatComeAtOnceMayWaitLongerThanOthers() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);

@@ -12,16 +12,16 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** An event loop in virtual time: it polls its connections, and serves or refuses what lies there, one call at a time. */
+/** A simulated event loop that polls its connections and serves or sheds one call at a time. */
 final class SimulatedLoop {
 
     static final int CONNECTIONS = 16;
     private static final long READ_NANOS = 18_000;
 
-    /** A call that lies unread. */
+    /** A call that has not been read yet. */
     private record Call(Criticality criticality, long arrivedNanos) {}
 
-    /** What became of the calls of one class. */
+    /** Outcome counters for the calls of one criticality. */
     static final class Tally {
         int offered;
         int answered;
@@ -57,7 +57,7 @@ final class SimulatedLoop {
         forget();
     }
 
-    /** Starts to count anew. */
+    /** Resets the counters. */
     void forget() {
         for (Criticality each : Criticality.values()) {
             tallies.put(each, new Tally());
@@ -76,13 +76,13 @@ final class SimulatedLoop {
         return answeredOf[connection];
     }
 
-    /** Does nothing for a while, as in a collection of garbage. */
+    /** Pauses the loop, as a garbage collection would. */
     void pause(long nanos) {
         arriveUntil(nowNanos + nanos);
         nowNanos += nanos;
     }
 
-    /** Runs under a load of so many calls a second of each class, which come at random times. */
+    /** Runs with the given calls per second for each criticality, arriving at random times. */
     void run(long lengthNanos, Map<Criticality, Double> rates) {
         if (!rates.equals(perSecond)) {
             perSecond = rates;
@@ -128,7 +128,7 @@ final class SimulatedLoop {
         });
     }
 
-    /** Bytes that come while others are served wait for the next poll. */
+    /** Bytes that arrive while other calls are served wait for the next poll. */
     private void serve(long unreadSinceNanos, long polledNanos) {
         for (int i = 0; i < CONNECTIONS; i++) {
             Queue<Call> calls = connections.get(i);

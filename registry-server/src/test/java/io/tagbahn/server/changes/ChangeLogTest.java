@@ -27,7 +27,7 @@ class ChangeLogTest {
         return IntStream.range(from, to).mapToObj(i -> "e" + i).toList();
     }
 
-    /** All that follows a position, read in parts; absent where that is not known. */
+    /** Reads all changes after a position, in pages. Empty if the position is unknown. */
     private Optional<List<String>> after(LogPosition position) {
         List<String> all = new ArrayList<>();
         LogPosition at = position;

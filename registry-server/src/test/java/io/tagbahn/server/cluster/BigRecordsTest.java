@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Records of which few fit into one message between nodes, and many of them. */
+/** Many records, each so large that only a few fit into one message between nodes. */
 class BigRecordsTest {
 
     private static final int INSTANCES = 60;
@@ -28,7 +28,7 @@ class BigRecordsTest {
     private static final String LONG = "x".repeat(8_000);
     private static final long GENERATION = 1_700_000_000_000L;
 
-    /** An interval of repair, at its longest, for each of the homes' ranks. */
+    /** One maximum anti-entropy interval for each home rank. */
     private static final Duration REPAIRED = Duration.ofSeconds(30);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 2);

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Readers of the catalogue in virtual time, while entries come and go, messages get lost and are made good late, and nodes
- * crash and come back: in the end each copy is what there is.
+ * Simulates catalogue readers while entries change, messages are lost and repaired late, and nodes crash and restart.
+ * Every reader's copy must converge.
  */
 class CatalogSimulationTest {
 
@@ -42,7 +42,7 @@ class CatalogSimulationTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int PAGE = 5;
 
-    /** A copy of all entries, read on by one call at a time at any node. */
+    /** A copy of all entries, updated by one call at a time to any node. */
     private static final class Reader {
         private final SimulatedCluster cluster;
         private Optional<CatalogReader.Position> position = Optional.empty();
@@ -63,7 +63,7 @@ class CatalogSimulationTest {
                 return;
             }
             open = true;
-            deadlineNanos = cluster.deadline() + Duration.ofSeconds(1).toNanos(); // who was asked may have crashed
+            deadlineNanos = cluster.deadline() + Duration.ofSeconds(1).toNanos(); // the previous node may have crashed
             CatalogReader catalog = any(cluster).cluster.catalog();
             if (position.isEmpty()) {
                 then(catalog.position(cluster.deadline()), this::begin);
@@ -82,7 +82,7 @@ class CatalogSimulationTest {
             int mine = ++calls;
             call.whenComplete((answer, error) -> {
                 if (mine == calls) {
-                    open = false; // whatever failed is tried again
+                    open = false; // retry after any failure
                     if (error == null) {
                         taking.accept(answer);
                     }
@@ -135,7 +135,7 @@ class CatalogSimulationTest {
                 OptionalLong.empty());
     }
 
-    /** Registers one that isn't, or ends one that is, at any node. */
+    /** Registers an absent instance or deregisters a present one, at any node. */
     private static void change(SimulatedCluster cluster, Map<Integer, Long> generations) {
         int i = cluster.random.nextInt(INSTANCES);
         WriteCoordinator coordinator = any(cluster).cluster.coordinator();
@@ -194,7 +194,7 @@ class CatalogSimulationTest {
         }
     }
 
-    /** What one owner removes later than the one whose log counts. */
+    /** One owner removes the entry later than the owner whose log is read. */
     @Test
     void entryThatOneOwnerRemovesLateIsInNoCopy() {
         SimulatedCluster cluster = new SimulatedCluster(1, 2);

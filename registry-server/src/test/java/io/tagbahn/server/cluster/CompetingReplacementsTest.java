@@ -25,11 +25,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The same instance, registered with other tags at two of its homes in the same millisecond. */
+/** One instance is registered with different tags at two of its homes in the same millisecond. */
 class CompetingReplacementsTest {
 
     private static final int INSTANCES = 40;
-    /** Less than an interval of repair: nothing is left to comparison. */
+    /** Shorter than the anti-entropy interval, so the test cannot rely on repair. */
     private static final Duration SOON = Duration.ofSeconds(2);
 
     private final SimulatedCluster cluster = new SimulatedCluster(2, 2);
@@ -71,7 +71,7 @@ class CompetingReplacementsTest {
         cluster.run(Duration.ofSeconds(10));
         List<CompletableFuture<WriteResult>> answers = new ArrayList<>();
         for (int i = 0; i < INSTANCES; i++) {
-            // Each decides by itself what it is called with.
+            // Each home applies its own request as primary.
             for (String home : cluster.node("n0")
                     .cluster
                     .view()

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Errors of the machine, such as a stack or a heap that is too small: they end what they happened in, and nothing else. */
+/** JVM errors such as stack or heap exhaustion fail only the operation in which they occur. */
 class ErrorsTest {
 
     private final InferenceEngine meaning = new InferenceEngine(

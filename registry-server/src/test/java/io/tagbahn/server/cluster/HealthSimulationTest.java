@@ -35,23 +35,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole nodes in virtual time that check instances; which of them can reach which service is the test's to say. */
+/** Simulates nodes that run health checks. The test controls which node can reach which service. */
 class HealthSimulationTest {
 
     private static final int NODES = 5;
     private static final int INSTANCES = 40;
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-    /** Until a node that crashed is out of the ring, and the ring is read by all. */
+    /** The time until a crashed node is out of the ring and all nodes use the new ring. */
     private static final Duration DETECTION = Duration.ofSeconds(12);
-    /** Three failures in a row, a question to another home, and the telling. */
+    /** Three consecutive failures, confirmation by another home, and replication. */
     private static final Duration VERDICT = INTERVAL.multipliedBy(4);
 
     private SimulatedCluster cluster = new SimulatedCluster(0, 3);
-    /** Ports at which nothing answers anybody. */
+    /** Ports that respond to no node. */
     private final Set<Integer> dead = new HashSet<>();
     /** Nodes that reach no service. */
     private final Set<String> cutOff = new HashSet<>();
-    /** Nodes that may check nothing. */
+    /** Nodes that are not allowed to run checks. */
     private final Set<String> off = new HashSet<>();
 
     private record Probed(String node, int port, long atNanos) {}
@@ -110,7 +110,7 @@ class HealthSimulationTest {
         assertThat(cluster.runUntil(() -> done[0], Duration.ofSeconds(3))).isTrue();
     }
 
-    /** The ports that all nodes hand out; fails where they don't agree. */
+    /** The ports that every node returns. Fails if the nodes disagree. */
     private Set<Integer> handedOut() {
         List<Set<Integer>> answers = new ArrayList<>();
         for (SimulatedNode node : cluster.running()) {
@@ -200,12 +200,12 @@ class HealthSimulationTest {
     void nodeThatIsCutOffFromServicesAndNodesTakesNoneOut(long seed) {
         start(seed);
         cluster.run(Duration.ofSeconds(8));
-        // It has to check enough for a wave.
+        // The node must check enough instances to trigger the mass-failure guard.
         SimulatedNode parted = cluster.running().stream()
                 .max(Comparator.comparingInt(node -> figures(node).watched()))
                 .orElseThrow();
         int own = figures(parted).watched();
-        // What it takes over from the others then goes unchecked for a while.
+        // Instances that the node takes over then go unchecked for a while.
         HealthCheck seldom = HealthCheck.of(new HealthProbe.Tcp()).every(Duration.ofSeconds(30));
         for (int i = 0; i < INSTANCES; i++) {
             if (!parted.cluster.view().isFirstHome(instance(i).id())) {

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A writer that writes on the caller's thread, at a time that the test gives; at once, or when it is let go on. */
+/** Writes on the calling thread at a test-controlled time, either immediately or when released. */
 final class InlineWriter implements StoreWriter {
 
     private final Tick tick;
@@ -26,12 +26,12 @@ final class InlineWriter implements StoreWriter {
 
     @Override
     public void start() {
-        // Nothing waits to be started.
+        // Nothing to start.
     }
 
     void tick() {
         while (tick.tick(clock.get())) {
-            // until nothing is left to do
+            // until the queue is empty
         }
     }
 
@@ -51,7 +51,7 @@ final class InlineWriter implements StoreWriter {
         return done;
     }
 
-    /** Lets what comes from now on wait. */
+    /** Queues later writes until they are released. */
     void hold() {
         held = true;
     }
@@ -65,6 +65,6 @@ final class InlineWriter implements StoreWriter {
 
     @Override
     public void close() {
-        // Nothing is left to do.
+        // Nothing to close.
     }
 }

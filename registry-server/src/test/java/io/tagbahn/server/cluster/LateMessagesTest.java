@@ -27,7 +27,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Messages that come long after what they tell of, and nodes that come back long after they were given up. */
+/** Messages that arrive very late, and nodes that return long after they were declared dead. */
 class LateMessagesTest {
 
     private static final int INSTANCES = 40;
@@ -78,7 +78,7 @@ class LateMessagesTest {
             cluster.run(Duration.ofMillis(100));
         }
         assertThat(late).hasSize(3 * INSTANCES);
-        // No home of before is left.
+        // Replace all of the original homes.
         for (int number = 4; number < 8; number++) {
             cluster.start(number);
         }

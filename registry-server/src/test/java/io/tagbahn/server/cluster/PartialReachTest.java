@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** FF-31: two of three nodes can't reach each other; both reach the third, and nobody is declared dead. */
+/** Two of three nodes cannot reach each other. Both reach the third, and no node is declared dead. */
 class PartialReachTest {
 
     private static final int INSTANCES = 20;
-    /** Longer than any test takes: nobody sends heartbeats. */
+    /** Longer than any test, because the tests send no heartbeats. */
     private static final Duration LEASE = Duration.ofHours(1);
 
-    /** Two intervals of repair, each at most one and a half times as long as it is set. */
+    /** Two anti-entropy intervals, each at most 1.5 times the configured length. */
     private static final Duration BOUND = Duration.ofSeconds(15).plusSeconds(1);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);

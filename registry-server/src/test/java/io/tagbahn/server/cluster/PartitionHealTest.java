@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Halves that were parted for a minute: what either was told meanwhile is found through every node soon after. */
+/** After a one-minute partition heals, every node soon finds the writes of both halves. */
 class PartitionHealTest {
 
     private static final int NODES = 6;
@@ -29,7 +29,7 @@ class PartitionHealTest {
     private static final Duration PARTED = Duration.ofSeconds(60);
     private static final Duration LEASE = Duration.ofHours(1);
 
-    /** Longer than anything here takes: only a reunion has them repair. */
+    /** Longer than any test, so only the partition heal triggers anti-entropy. */
     private static final Duration SELDOM = Duration.ofMinutes(10);
 
     private static final Duration AIM = Duration.ofSeconds(15);
@@ -78,7 +78,7 @@ class PartitionHealTest {
                         cluster.deadline());
     }
 
-    /** By what the owners hold at this moment, without calls that would take time. */
+    /** Reads the owners' stores directly, because calls would advance time. */
     private static boolean finds(SimulatedCluster cluster, SimulatedCluster.SimulatedNode node, List<String> tags) {
         ClusterView view = node.cluster.view();
         return view.currentRing().size() == NODES

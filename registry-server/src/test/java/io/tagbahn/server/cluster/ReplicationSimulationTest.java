@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole clusters in virtual time. {@code -Dcluster.seeds=N} runs N seeds in place of a few, beginning behind
+ * Simulates whole clusters. {@code -Dcluster.seeds=N} runs N seeds instead of a few, starting after
  * {@code -Dcluster.seed=S}.
  */
 @Tag("slow")

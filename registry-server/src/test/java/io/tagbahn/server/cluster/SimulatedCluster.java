@@ -85,9 +85,8 @@ import org.apache.thrift.protocol.TCompactProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole nodes, without sockets and threads, in virtual time: everything but the wire is the real thing. Calls between
- * nodes are delayed, get lost on their way there or back, and changes come a second time much later, by the numbers of
- * a seed.
+ * Runs real nodes in virtual time, without sockets or threads; only the transport is simulated. Depending on the seed,
+ * calls between nodes are delayed, requests and responses are lost, and writes are redelivered much later.
  */
 public final class SimulatedCluster {
 
@@ -100,29 +99,29 @@ public final class SimulatedCluster {
     final SwimCluster members;
     final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
 
-    /** Share of messages between nodes that get lost, of those that come again. */
+    /** The fractions of messages between nodes that are lost and that are duplicated. */
     double loss;
 
     double echoes;
     Duration echoAfterMax = Duration.ofSeconds(20);
     public long delayNanosMax = 5 * MILLI;
-    /** By how much later some nodes are told of changes. */
+    /** Extra replication delay by node. */
     final Map<String, Duration> lateAt = new LinkedHashMap<>();
 
-    /** Bytes of a message with copies; no longer one gets through. To be set before nodes start. */
+    /** The size limit of a message with copies; larger ones are dropped. Set it before nodes start. */
     int frameBytesMax = Integer.MAX_VALUE;
 
-    /** Of nodes that are started from now on. */
+    /** Applies to nodes started later. */
     Duration repairInterval = Duration.ofSeconds(5);
 
-    /** Of nodes that are started from now on. */
+    /** Applies to nodes started later. */
     public StoreLimits limits = NodeConfig.defaults().limits().store();
 
-    /** Has nodes that are started from now on check instances, each by its id; null for none. */
+    /** The health prober of nodes started later, called with the node id; null for none. */
     @Nullable
     BiFunction<String, Instance, CompletionStage<ProbeResult>> prober;
 
-    /** How often a first page of copies was asked for: once of each source in a filling. */
+    /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
 
     private final int replicas;
@@ -142,7 +141,7 @@ public final class SimulatedCluster {
         time.run(Duration.ofMillis(1));
     }
 
-    /** A run of a node, until it crashes or has left. */
+    /** One run of a node, until it crashes or leaves. */
     public final class SimulatedNode {
         public final String id;
         final int number;
@@ -265,7 +264,7 @@ public final class SimulatedCluster {
                 if (effect instanceof Effect.TakenForDead) {
                     later(Duration.ZERO, () -> List.copyOf(doubters).forEach(Runnable::run));
                 } else if (!told) {
-                    told = true; // once for all changes of one moment, as the driver does
+                    told = true; // once for all simultaneous changes, as the gossip driver does
                     later(Duration.ZERO, this::tell);
                 }
             });
@@ -279,7 +278,7 @@ public final class SimulatedCluster {
             return writer.get(0);
         }
 
-        /** Takes another member for dead, or no longer. */
+        /** Sets whether this node considers another member dead. */
         void lookAway(String member, boolean away) {
             if (away ? unseen.add(member) : unseen.remove(member)) {
                 tell();
@@ -343,7 +342,7 @@ public final class SimulatedCluster {
         return Objects.requireNonNull(nodes.get(id), id);
     }
 
-    /** Nodes that take part: found their cluster, and are not gone. */
+    /** The nodes that have joined the cluster and are still running. */
     public List<SimulatedNode> running() {
         return nodes.values().stream().filter(SimulatedNode::isRunning).toList();
     }
@@ -368,12 +367,12 @@ public final class SimulatedCluster {
         time.run(length);
     }
 
-    /** Lets time pass until the condition holds; false where it did not within the limit. */
+    /** Advances time until the condition holds. Returns false on timeout. */
     public boolean runUntil(BooleanSupplier condition, Duration limit) {
         return time.runUntil(condition, limit);
     }
 
-    /** Starts a node with nothing; it takes part once it has found the cluster. */
+    /** Starts an empty node. It counts as running once it has joined the cluster. */
     public void start(int number) {
         int[] seeds = running().stream().mapToInt(node -> node.number).limit(3).toArray();
         SimProcess process = members.start(number, seeds.length == 0 ? new int[] {0} : seeds);
@@ -399,7 +398,7 @@ public final class SimulatedCluster {
         }
     }
 
-    /** Whether each node that runs sees all that run, as ready. */
+    /** Returns whether every running node sees all running nodes as ready. */
     boolean allReady() {
         List<SimulatedNode> running = running();
         for (SimulatedNode node : running) {
@@ -417,7 +416,7 @@ public final class SimulatedCluster {
         return true;
     }
 
-    /** All that a node held is gone; the others find out by themselves. */
+    /** Crashes a node and discards its data. The other nodes must detect the failure. */
     void crash(String id) {
         SimulatedNode node = node(id);
         nodes.remove(id);
@@ -425,7 +424,7 @@ public final class SimulatedCluster {
         node.close();
     }
 
-    /** Has a node leave in order: it announces it, and is gone once others have taken over. */
+    /** Decommissions a node: it announces its leave and stops once the others have taken over. */
     void leave(String id) {
         SimulatedNode node = node(id);
         node.cluster.decommission().beginLeaving();
@@ -449,7 +448,7 @@ public final class SimulatedCluster {
         });
     }
 
-    /** Whether copies are short enough for a message; nothing is worked out where any length is. */
+    /** Returns whether the copies fit into a message. Skips the computation if there is no limit. */
     private boolean fits(Supplier<CopyPage> copies) {
         if (frameBytesMax == Integer.MAX_VALUE) {
             return true;
@@ -462,7 +461,7 @@ public final class SimulatedCluster {
         }
     }
 
-    /** The way from one node to another. */
+    /** The link from one node to another. */
     final class Link implements RemoteReplica {
         private final SimulatedNode from;
         private final String to;
@@ -556,7 +555,7 @@ public final class SimulatedCluster {
                 return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
             }
             if (random.nextDouble() < echoes) {
-                // The same message from a connection that was thought to be lost, or from a caller's retry.
+                // A duplicate, as from a connection presumed lost or from a caller's retry.
                 at(
                         Duration.ofNanos(random.nextLong(echoAfterMax.toNanos())),
                         () -> reach(node -> node.cluster.self().apply(changes, nowNanos() + CALL_TIMEOUT.toNanos())));
@@ -626,7 +625,7 @@ public final class SimulatedCluster {
 
         @Override
         public void close() {
-            // Nothing is open.
+            // Nothing to close.
         }
     }
 }

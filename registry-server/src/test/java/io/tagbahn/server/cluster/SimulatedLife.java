@@ -34,10 +34,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a cluster by the numbers of a seed: instances come, change and go at random nodes, lookups go on all the
- * time, messages get lost and come again late, nodes crash and come back empty (at most k-1 of them within the time
- * that it takes to recover), stand still, join, leave; some clusters part into halves. Then a quiet time, after which
- * everything held anywhere is compared with what callers were told.
+ * A seeded random cluster scenario. Instances register, change and deregister at random nodes while lookups run.
+ * Messages are lost and redelivered late. Nodes pause, join, leave, and crash and restart empty (at most k-1 within one
+ * recovery time). Some clusters are partitioned. After a quiet period, all stored data is compared with what was
+ * acknowledged to callers.
  */
 final class SimulatedLife {
 
@@ -46,7 +46,7 @@ final class SimulatedLife {
     private static final int TAGS = 40;
     private static final int STEPS = 240;
     private static final Duration STEP = Duration.ofMillis(500);
-    /** By when repair has put right what messages that were lost or late have left. */
+    /** The time within which anti-entropy repairs the effects of lost or late messages. */
     private static final Duration REPAIRED = Duration.ofSeconds(30);
 
     private final long seed;
@@ -55,14 +55,14 @@ final class SimulatedLife {
     private final SimulatedCluster cluster;
     private final List<String> course = new ArrayList<>();
 
-    /** What the callers of an instance know. */
+    /** The callers' view of an instance. */
     private static final class Known {
         private long generation;
         private Set<String> entries = Set.of();
         private boolean registered;
-        /** Whether a call is under way. */
+        /** True while a call is in flight. */
         private boolean open;
-        /** Whether the last call failed: either outcome is right. */
+        /** True if the last call failed, so either outcome is valid. */
         private boolean unclear;
 
         private long sinceNanos;
@@ -73,7 +73,7 @@ final class SimulatedLife {
     private int nextNode = NODES;
     private long troubledUntilNanos;
     private long partedUntilNanos;
-    /** Until when messages get lost, or come again. */
+    /** Messages are lost or duplicated until this time. */
     private long lossyUntilNanos;
 
     SimulatedLife(long seed) {
@@ -86,7 +86,7 @@ final class SimulatedLife {
         }
     }
 
-    /** What happened, for comparison. */
+    /** The event history, for comparing runs. */
     List<String> course() {
         return course;
     }
@@ -120,7 +120,7 @@ final class SimulatedLife {
         assertAllAgree();
     }
 
-    /** Nodes come up one after the other while services register; no message is lost, so each answer has to be right. */
+    /** Starts nodes one by one while services register. No message is lost, so every response must be correct. */
     void beginAtOnce() {
         cluster.start(0);
         cluster.runUntil(() -> !takingCalls().isEmpty(), Duration.ofSeconds(30));
@@ -158,7 +158,7 @@ final class SimulatedLife {
         return new AssertionError("seed " + seed + ", k = " + replicas + ": " + what + "\n" + String.join("\n", told));
     }
 
-    /** Callbacks can't throw: it is thrown after the step. */
+    /** Records a failure to throw after the step, because callbacks cannot throw. */
     private void fail(String what) {
         if (failure == null) {
             failure = failed(what);
@@ -176,7 +176,7 @@ final class SimulatedLife {
         course.add(cluster.nowNanos() / SimulatedCluster.MILLI + " ms " + what);
     }
 
-    /** One that takes calls. */
+    /** A node that accepts calls. */
     private SimulatedNode anyNode() {
         List<SimulatedNode> nodes = takingCalls();
         return nodes.get(cluster.random.nextInt(nodes.size()));
@@ -188,10 +188,10 @@ final class SimulatedLife {
         return running;
     }
 
-    // ------------------------------------------------------------ what goes wrong
+    // ------------------------------------------------------------ faults
 
     private void trouble() {
-        // Another one only when this one is over.
+        // The next fault starts only after this one ends.
         troubledUntilNanos = cluster.nowNanos() + Duration.ofSeconds(20).toNanos();
         switch (cluster.random.nextInt(parts ? 6 : 5)) {
             case 0, 1 -> crash();
@@ -299,7 +299,7 @@ final class SimulatedLife {
                             what.registered = true;
                             what.generation = written.generation();
                             what.entries = entries;
-                            // Otherwise it is said to be on too few nodes to survive a crash.
+                            // Otherwise the response says that there are too few copies to survive a crash.
                             return written.copiesMade() > written.copiesWanted() / 2;
                         }));
     }
@@ -317,7 +317,7 @@ final class SimulatedLife {
         });
     }
 
-    /** All that callers know of, so that only what they don't keep can end. */
+    /** Renews every lease that callers know, so that only abandoned leases expire. */
     private void heartbeat() {
         List<LeaseRef> leases = new ArrayList<>();
         known.forEach((id, what) -> {
@@ -330,7 +330,7 @@ final class SimulatedLife {
         CompletionStage<HeartbeatResult> answer = node.cluster.coordinator().heartbeat(leases, cluster.deadline());
         answer.thenAccept(result -> result.unknown().forEach(lease -> {
             Known now = known.get(lease.instanceId().value());
-            // A change may have come in between.
+            // The instance may have changed in the meantime.
             boolean lost = now != null
                     && now.registered
                     && now.generation == lease.generation()
@@ -340,14 +340,14 @@ final class SimulatedLife {
             if (lost) {
                 fail("lost " + lease + ", says " + node.id);
             } else if (now != null && !now.open) {
-                now.unclear = true; // its caller registers it again, in its own time
+                now.unclear = true; // its caller registers it again later
             }
         }));
     }
 
-    /** Whether an answer has to be right about an instance by now. */
+    /** Returns whether responses about the instance must be correct by now. */
     private boolean isSettled(Known what, long askedNanos) {
-        // The last message may have been lost a moment before none is any more.
+        // The last message may have been lost just before the lossy period ended.
         long since = what.sinceNanos <= lossyUntilNanos ? REPAIRED.toNanos() : 0;
         return !what.open && !what.unclear && askedNanos - what.sinceNanos >= since;
     }
@@ -396,7 +396,7 @@ final class SimulatedLife {
         });
     }
 
-    /** What each node sees, and holds of an instance. */
+    /** Describes each node's cluster view and its record of an instance. */
     private String views(String id) {
         StringBuilder text = new StringBuilder();
         for (SimulatedNode node : cluster.running()) {
@@ -425,9 +425,9 @@ final class SimulatedLife {
         return ring.members().stream().map(RingMember::id).sorted().toList();
     }
 
-    // ------------------------------------------------------------ what has to hold
+    // ------------------------------------------------------------ invariants
 
-    /** What was deregistered long enough ago is nowhere. */
+    /** Asserts that no node stores an instance that was deregistered long enough ago. */
     private void assertNothingCameBack() {
         if (isParted()) {
             return;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a node is filled anew. */
+/** When a node restarts state transfer. */
 class StateTransferTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 2);
@@ -38,7 +38,7 @@ class StateTransferTest {
         SimulatedCluster.SimulatedNode node = cluster.node("n2");
         assertThat(isFilled("n2")).isFalse();
 
-        cluster.run(Duration.ofMillis(50)); // it sorts out what it owns, and asks the others soon
+        cluster.run(Duration.ofMillis(50)); // it applies the ownership change and will soon contact the other nodes
         node.writer().hold();
         node.lookAway("n1", true);
         cluster.run(Duration.ofSeconds(1));

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What those that are left answer while they take over from nodes that are gone. */
+/** Responses of the surviving nodes while they take over from failed nodes. */
 class TakeoverTest {
 
     private static final int REPLICAS = 3;
@@ -42,7 +42,7 @@ class TakeoverTest {
         for (int i = 0; i < INSTANCES; i++) {
             register(cluster, i, registered);
         }
-        // They still act on rings from before some of them had joined.
+        // The nodes still use rings from before some of them joined.
         cluster.crash("n1");
         cluster.run(Duration.ofMillis(300));
         cluster.crash("n3");

@@ -29,14 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that stood still while others took them for dead: what they hold of what changed meanwhile. */
+/** Nodes that were paused and declared dead must catch up with the changes they missed. */
 class UnconfirmedCopiesTest {
 
     private static final int INSTANCES = 60;
     private static final int TAGS = 4;
 
     private final SimulatedCluster cluster = new SimulatedCluster(3, 2);
-    /** What should be found: the tags of each instance. */
+    /** The expected tags of each instance. */
     private final Map<String, Set<String>> registered = new TreeMap<>();
 
     @BeforeEach
@@ -84,7 +84,7 @@ class UnconfirmedCopiesTest {
         registered.remove("i" + i);
     }
 
-    /** What a node finds under the tags that it owns, by instance. */
+    /** The postings under the tags that a node owns, by instance. */
     private Map<String, Set<String>> posted(SimulatedNode node) {
         Map<String, Set<String>> posted = new TreeMap<>();
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
@@ -171,7 +171,7 @@ class UnconfirmedCopiesTest {
         }
     }
 
-    /** Where two of three homes stood still, the third alone takes nothing from anybody. */
+    /** If two of three homes were paused, the third alone cannot remove another node's copy. */
     private boolean isKnownToMostHomes(String instance) {
         return !cluster.node("n0")
                 .cluster
@@ -220,7 +220,7 @@ class UnconfirmedCopiesTest {
             cluster.run(Duration.ofMillis(600));
         }
         assertThat(cluster.runUntil(cluster::allReady, Duration.ofSeconds(5))).isTrue();
-        // 6 seconds and what follows, from five others each.
+        // 6 seconds plus recovery, with five sources per transfer.
         assertThat(cluster.firstPages - before).isBetween(5, 5 * 5);
     }
 }

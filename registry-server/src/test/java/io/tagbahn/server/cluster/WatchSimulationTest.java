@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Readers that wait for answers to change, in virtual time, while messages get lost and are made good late. */
+/** Simulates watchers while messages are lost and repaired late. */
 class WatchSimulationTest {
 
     private static final Duration LONG = Duration.ofSeconds(10);
@@ -85,7 +85,7 @@ class WatchSimulationTest {
         return "http://example.org/#" + i;
     }
 
-    /** A tag of which this node is, or isn't, the only owner. */
+    /** Finds a tag of which the node is, or is not, the only owner. */
     private static String tagOwned(SimulatedCluster cluster, String node, boolean owned) {
         for (int i = 0; ; i++) {
             String spelling = Tag.parse(tag(i)).spelling();
@@ -136,7 +136,7 @@ class WatchSimulationTest {
         cluster.loss = 1;
         CompletableFuture<WatchHub.Told> told = watch(next, target, Optional.of(token), LONG);
         CompletableFuture<WatchHub.Told> newcomer = watch(next, target, Optional.empty(), LONG);
-        cluster.run(Duration.ofMillis(5_100)); // one question has failed, the next is not asked yet
+        cluster.run(Duration.ofMillis(5_100)); // one query has failed and the next has not started
         assertThat(told).isNotDone();
         assertThat(done(newcomer).answer().orElseThrow().degraded()).isTrue();
         cluster.loss = 0;
@@ -208,7 +208,7 @@ class WatchSimulationTest {
         assertThat(done(told).token()).isNotEqualTo(token);
     }
 
-    /** What another one asked before, or is asking at the moment, is no answer to somebody who begins after a registration. */
+    /** A watch that starts after a registration must not reuse an earlier or in-flight query's result. */
     @ParameterizedTest(name = "another one has asked {0} ms before")
     @ValueSource(longs = {0, 1, 2, 5, 1_000})
     void whoBeginsFindsWhatWasRegisteredJustBefore(long before) {
@@ -289,7 +289,7 @@ class WatchSimulationTest {
         CompletableFuture<WatchHub.Told> before = watch(hub, target, Optional.empty(), LONG);
         CompletableFuture<Boolean> entries =
                 hub.awaitEntries(hub.entriesVersion(), LONG).toCompletableFuture();
-        Thread.currentThread().interrupt(); // virtual time goes on in this thread only: nobody may wait here
+        Thread.currentThread().interrupt(); // only this thread advances virtual time, so it must not block
         hub.close();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(failure(watch(hub, target, Optional.empty(), LONG))).isInstanceOf(NotReady.class);
@@ -298,7 +298,7 @@ class WatchSimulationTest {
         assertThat(failure(entries)).isInstanceOf(NotReady.class);
     }
 
-    /** Reads on and on, at one node. */
+    /** Polls one node continuously. */
     private static final class Reader {
         private final WatchHub hub;
         private final WatchTarget target;
@@ -353,7 +353,7 @@ class WatchSimulationTest {
             cluster.run(Duration.ofMillis(100));
         }
         cluster.loss = 0;
-        cluster.run(Duration.ofSeconds(45)); // what got lost is made good
+        cluster.run(Duration.ofSeconds(45)); // lost messages are repaired
         readers.forEach((i, reader) -> assertThat(reader.token)
                 .as("seed %d, tag %d", seed, i)
                 .hasValue(first(cluster, hub(cluster, cluster.node("n0")), reader.target)));
@@ -366,7 +366,7 @@ class WatchSimulationTest {
         WatchTarget target = new WatchTarget.Entries(List.of(mine, tagOwned(cluster, "n0", false)));
         WatchHub hub = hub(cluster, cluster.node("n0"));
         CompletableFuture<WatchHub.Told> early = watch(hub, target, Optional.empty(), LONG);
-        cluster.run(Duration.ofNanos(1)); // this node has answered its part, the other not yet
+        cluster.run(Duration.ofNanos(1)); // this node has answered its part, the other has not
         assertThat(early).isNotDone();
 
         cluster.node("n0").store.register(RegisterCommand.of(request(1, mine, Map.of())), cluster.now());

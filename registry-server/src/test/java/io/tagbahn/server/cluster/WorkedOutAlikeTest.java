@@ -29,9 +29,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * What nodes of version 1 of the protocol work out each for itself, and have to agree on: who owns what, and hashes by which
- * they compare what they hold. A change by which this fails needs a new version (docs/architecture.md): nodes of
- * the build before would look things up where they are not.
+ * Pins the values that nodes of protocol version 1 compute independently and must agree on: ownership and anti-entropy
+ * hashes. A change that fails this test needs a new protocol version (docs/architecture.md), because older nodes would
+ * look for data on the wrong nodes.
  */
 class WorkedOutAlikeTest {
 

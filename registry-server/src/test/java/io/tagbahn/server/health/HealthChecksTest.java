@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What one node makes of what it finds, step by step. */
+/** How one node handles probe results, step by step. */
 class HealthChecksTest {
 
     private static final long SECOND = 1_000_000_000;
@@ -55,7 +55,7 @@ class HealthChecksTest {
         return instances;
     }
 
-    /** One check of everything, all with the same finding; what follows of it. */
+    /** Checks every instance once with the same result and returns the effects. */
     private List<HealthEffect> round(ProbeResult finding) {
         List<HealthEffect> effects = new ArrayList<>();
         long endNanos = now + 11 * SECOND;
@@ -80,7 +80,7 @@ class HealthChecksTest {
         checks.declared(declare, new HealthVerdict(declare.failing(), declare.reason(), version), now);
     }
 
-    /** Has more instances checked beside those added before; each time-out is as long as the interval. */
+    /** Adds checked instances. Each timeout equals the interval. */
     private List<Instance> add(int count, int intervalSeconds) {
         Duration interval = Duration.ofSeconds(intervalSeconds);
         HealthCheck check =
@@ -94,7 +94,7 @@ class HealthChecksTest {
         return instances;
     }
 
-    /** Lets time pass at a node that no other home answers; those that it takes out meanwhile. */
+    /** Advances time while no other home responds. Returns the instances marked unhealthy. */
     private List<Instance> runAlone(int seconds, Function<Instance, ProbeResult> findings) {
         List<Instance> out = new ArrayList<>();
         for (long endNanos = now + seconds * SECOND; now < endNanos; now += SECOND / 10) {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** An index that is kept up to date, also where that fails for a moment. */
+/** The index stays up to date, even after a temporary failure. */
 class LiveIndexTest {
 
     private static final String NS = "http://example.org/works#";

@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A caller that shows a token, or none. */
+/** A caller with an optional token. */
 final class AccessCaller implements AutoCloseable {
 
     final TestingCaller calls;

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens at the Thrift port of nodes that want them. */
+/** Token authorization on the Thrift port. */
 @Tag("new-jdk")
 class AccessTest {
 
@@ -99,7 +99,7 @@ class AccessTest {
         return caller;
     }
 
-    /** Hands a node its first token, before it starts or while it runs. */
+    /** Gives a node its bootstrap token, before or after it starts. */
     private String bootstrap(String id) {
         Token.Made made = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try {
@@ -132,7 +132,7 @@ class AccessTest {
                         refusal -> assertThat(refusal.reason()).isEqualTo(reason));
     }
 
-    /** Every method of the API but for the one that tells whether a node is ready. */
+    /** Every API method except the readiness call. */
     private static Map<String, Consumer<AccessCaller>> everything() {
         Map<String, Consumer<AccessCaller>> all = new LinkedHashMap<>();
         all.put("advertise", caller -> caller.register("a", "svc"));
@@ -291,7 +291,7 @@ class AccessTest {
                 boolean may = methods.contains(method) || method.equals("members") || method.equals("owners");
                 Throwable failure = catchThrowable(() -> call.accept(caller));
                 boolean denied = failure instanceof Unauthorized;
-                // One that may operate can't hand on the right to read, which it lacks.
+                // An operate token cannot grant the read scope, which it lacks.
                 boolean handsOn = method.equals("createToken") && scope == Scope.OPERATE;
                 assertThat(denied).as("%s with %s: %s", method, scope, failure).isEqualTo(!may || handsOn);
             });
@@ -451,7 +451,7 @@ class AccessTest {
                 .hasMessageContaining("cluster.plain");
     }
 
-    // ------------------------------------------------------------ their life
+    // ------------------------------------------------------------ token lifecycle
 
     @Test
     void endedAndRevokedTokensHoldNoMore() {
@@ -499,13 +499,13 @@ class AccessTest {
         assertCursorNamesNothingHidden(operator, b);
         NewToken kept = operator.create(Scope.READ);
         nodes().kill("b");
-        // What "b" misses it hears of when it is back, and what it knew it knows.
+        // After its restart, "b" learns the changes it missed and still has its earlier tokens.
         operator.revoke(made.getInfo().getId());
         Node again = node("b", nodes().address("a"));
         await().atMost(Duration.ofSeconds(30)).until(() -> again.status().ready());
         await().atMost(Duration.ofSeconds(10)).until(() -> !holds(caller(again, made.getToken())));
         assertThat(holds(caller(again, kept.getToken()))).isTrue();
-        // One that is handed in at "b" holds at "a".
+        // A bootstrap token given to "b" is valid at "a".
         AccessCaller late = caller(a, bootstrap("b"));
         await().atMost(Duration.ofSeconds(10)).until(() -> holds(late));
     }
@@ -548,7 +548,7 @@ class AccessTest {
     void messageThatLacksAFieldIsAnsweredWithoutTheTokenInIt() {
         Node node = node("a");
         AccessCaller caller = caller(node, "tgb_aaaaaaaaaa_" + "b".repeat(32));
-        // Of another method, so that the instance is missing where the node looks for it.
+        // A query for another method, so that the instance field is missing.
         HeartbeatQuery other = new HeartbeatQuery(List.of(new LeaseRef("x", 1))).setContext(caller.context());
         assertThatThrownBy(() -> caller.calls.call(
                         "register",

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators do, as it is written down. */
+/** The audit log of operator actions. */
 class AuditTest {
 
     private static final String WORKS = "urn:works";

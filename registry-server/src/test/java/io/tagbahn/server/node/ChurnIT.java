@@ -22,8 +22,7 @@ class ChurnIT {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
-                        // Otherwise a full collection leaves up to 8 MB of garbage where it lies, and counts it as
-                        // used.
+                        // Otherwise a full collection leaves up to 8 MB of garbage in place and counts it as used.
                         "-XX:MarkSweepDeadRatio=0",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A process with a small heap and a node that sees many short-lived services, half of which deregister and half of which
- * just end. Says what it holds: {@code before BYTES} and {@code after BYTES ENTRIES}.
+ * A small-heap process whose node sees many short-lived services; half deregister and half expire. Prints its memory
+ * use: {@code before BYTES} and {@code after BYTES ENTRIES}.
  */
 final class ChurningNode {
 
@@ -29,7 +29,7 @@ final class ChurningNode {
                 "lease.default", "1s"));
         try (Node node = Node.start(config);
                 TestingCaller caller = new TestingCaller(node.address())) {
-            churn(caller, 0, 2 * BATCH); // classes are loaded and buffers made by what comes first
+            churn(caller, 0, 2 * BATCH); // the warm-up loads classes and allocates buffers
             out.println("before " + heapBytes(caller));
             churn(caller, 2 * BATCH, SERVICES);
             out.println("after " + heapBytes(caller) + " "
@@ -51,7 +51,7 @@ final class ChurningNode {
         while (caller.status().getTags() > 0) {
             Thread.onSpinWait();
         }
-        caller.semanticDiscover("urn:any"); // the index of meaning lets go a moment later, or when it is asked
+        caller.semanticDiscover("urn:any"); // the semantic index releases entries shortly afterwards, or on a query
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

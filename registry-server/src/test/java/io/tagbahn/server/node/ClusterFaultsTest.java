@@ -38,15 +38,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes wrong around nodes of a cluster, and what callers see of it. */
+/** Cluster faults, as callers see them. */
 @Tag("slow")
 class ClusterFaultsTest {
 
     private static final int INSTANCES = 12;
     private static final int TAGS = 25;
-    /** Longer than any test takes: nobody sends heartbeats. */
+    /** Longer than any test, because the tests send no heartbeats. */
     private static final Duration LEASE = Duration.ofHours(1);
-    /** Of who looks things up all the time; what a call to a node that is gone costs the test. */
+    /** The deadline of background lookups, and so the cost of a call to a dead node. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @TempDir
@@ -105,7 +105,7 @@ class ClusterFaultsTest {
         }
     }
 
-    /** Looks up all tags at each node in turn, over and over, and notes what is wrong. */
+    /** Continuously looks up all tags at each node and records wrong results. */
     private final class Watch implements AutoCloseable {
         private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
         private final AtomicInteger rounds = new AtomicInteger();
@@ -123,7 +123,7 @@ class ClusterFaultsTest {
             watched.put(node, cluster.node(node).address());
         }
 
-        /** From now on calls to it may fail, until it is gone; no other call may. */
+        /** Allows calls to this node to fail until it has stopped. No other call may fail. */
         void expectStop(String node) {
             stopped.add(cluster.node(node).address());
         }
@@ -174,7 +174,7 @@ class ClusterFaultsTest {
             }
         }
 
-        /** Waits until each node that is watched has answered for all instances. */
+        /** Waits until each watched node has answered for all instances. */
         void goOn() {
             int before = rounds.get();
             await().atMost(Duration.ofMinutes(2)).until(() -> rounds.get() > before + INSTANCES);
@@ -238,7 +238,7 @@ class ClusterFaultsTest {
         }
     }
 
-    /** FF-10: all nodes end together, and come back with nothing while services go on. */
+    /** All nodes stop together and restart empty while the services keep running. */
     @Test
     void heartbeatsBringEverythingBackAfterAllNodesCameBackEmpty() {
         start(2, Map.of(), "a", "b", "c");
@@ -251,7 +251,7 @@ class ClusterFaultsTest {
             TestingCaller caller = cluster.at(cluster.ids().get(i % 3));
             LeaseGrant grant = Objects.requireNonNull(grants.get("i" + i));
             LeaseRef lease = new LeaseRef("i" + i, grant.getGeneration());
-            // Told in so many words, in the first heartbeat.
+            // The first heartbeat explicitly reports the lease as unknown.
             if (caller.heartbeat(lease).getUnknown().equals(List.of(lease))) {
                 register(caller, i);
                 registeredAgain++;
@@ -262,8 +262,8 @@ class ClusterFaultsTest {
     }
 
     /**
-     * FF-07: a member that takes connections and never answers is not waited for once it is noticed, and what is kept
-     * for it is bounded: one change of each instance, however many are made.
+     * Once detected, a member that accepts connections but never responds is not waited for. Its hints are bounded: one
+     * per instance, however many changes are made.
      */
     @Test
     void memberThatNeverAnswersIsNotWaitedFor() throws IOException {
@@ -271,7 +271,7 @@ class ClusterFaultsTest {
         try (ServerSocket stuck = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             cluster.believeIn("z", HostPort.parse("127.0.0.1:" + stuck.getLocalPort()));
             eventually(() -> cluster.at("a").members(null).size() == 4);
-            // Each node finds out by itself.
+            // Each node detects the stall independently.
             cluster.ids()
                     .forEach(node -> eventually(() -> {
                         long begunNanos = System.nanoTime();
@@ -285,7 +285,7 @@ class ClusterFaultsTest {
                 for (int i = 0; i < 3 * INSTANCES; i++) {
                     register(cluster.at(node), i % INSTANCES);
                 }
-                // What is kept for a healthy node that was slow once goes away; what is kept for this one stays.
+                // Hints for a healthy node that was briefly slow are delivered; hints for this node remain.
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(
                                         cluster.node(node).cluster().stats().hintsWaiting())

@@ -43,10 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that form a cluster, asked over Thrift. */
+/** A cluster, tested over Thrift. */
 class ClusterTest {
 
-    /** Longer than any test takes: nobody sends heartbeats. */
+    /** Longer than any test, because the tests send no heartbeats. */
     private static final Duration LEASE = Duration.ofHours(1);
 
     private static final int INSTANCES = 30;
@@ -123,7 +123,7 @@ class ClusterTest {
         return names;
     }
 
-    /** Every entry asked through a node, against what was registered. */
+    /** Looks up every entry through a node and compares it with what was registered. */
     private void assertAllFoundAt(String node, int instances) {
         Map<String, TreeSet<String>> expected = new HashMap<>();
         for (int i = 0; i < instances; i++) {
@@ -167,7 +167,7 @@ class ClusterTest {
 
         List<String> killed = List.of("b", "d").subList(0, replicas - 1);
         killed.forEach(cluster::silence);
-        // Before anybody has noticed: the others answer for them.
+        // Before the failure is detected, the other replicas answer.
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES));
         killed.forEach(cluster::forget);
         // While the survivors take over.
@@ -394,7 +394,7 @@ class ClusterTest {
         }
     }
 
-    /** FF-07: one member takes connections and never answers. */
+    /** One member accepts connections but never responds. */
     @Test
     void memberThatNeverAnswersSlowsNobodyDownOnceItIsNoticed() throws IOException {
         cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "500ms"));
@@ -410,7 +410,7 @@ class ClusterTest {
                 register(cluster.ids().get(i % 3), i);
                 assertThat(whole("b", tags(i))).hasSize(TAGS);
             }
-            // Had each waited for the time-out of a call, it would have been twice as long.
+            // If each call had waited for its timeout, this would take twice as long.
             assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
                     .isLessThan(Duration.ofMillis(500L * INSTANCES / 2));
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of the console, as a real node serves them. What they do is tried in a browser: {@code src/test/console}. */
+/** The console's files, as served by a real node. Browser tests are in {@code src/test/console}. */
 final class ConsoleTest {
 
     private static final long BYTES_MAX = 150_000;
@@ -31,7 +31,7 @@ final class ConsoleTest {
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Names of vocabularies and of examples: nothing is fetched from there. */
+    /** Vocabulary and example IRIs, which are never fetched. */
     private static final Pattern NAMES = Pattern.compile("https?://(www\\.w3\\.org/|example\\.org/|…)");
 
     @TempDir
@@ -117,7 +117,7 @@ final class ConsoleTest {
             String text = NAMES.matcher(resource("/ui/" + name)).replaceAll("");
             assertThat(text).as(name).doesNotContainPattern("https?://\\w").doesNotContainPattern("[\"'(]//\\w");
         }
-        // What fetches takes paths only.
+        // Fetch calls use only paths.
         assertThat(found(
                         "\\bfetch\\(([^,)]*)",
                         String.join(

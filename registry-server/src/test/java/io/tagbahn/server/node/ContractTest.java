@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What nodes do under load, asked over Thrift. */
+/** Node behaviour under load, tested over Thrift. */
 class ContractTest {
 
     private static final String TAG = "http://example.org/tags#wanted";
@@ -81,7 +81,7 @@ class ContractTest {
                     .findFirst()
                     .orElseThrow();
             try (TestingCaller caller = nodes.caller(asked)) {
-                // It is known to be hot after a second of asking, in which a quick machine makes all calls of a round.
+                // Detecting a hot key takes a second, in which a fast machine completes a whole round.
                 await().atMost(Duration.ofMinutes(3)).pollDelay(Duration.ZERO).untilAsserted(() -> {
                     List<Long> before = peerCalls(nodes, owners);
                     int calls = askAtOnce(caller);
@@ -102,7 +102,7 @@ class ContractTest {
                 .toList();
     }
 
-    /** Several callers ask for the tag as often as they can; the first second or two, it is not known to be hot. */
+    /** Several callers look up the tag as fast as they can. It is not detected as hot for the first second or two. */
     private static int askAtOnce(TestingCaller caller) {
         AtomicInteger calls = new AtomicInteger();
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
@@ -144,7 +144,7 @@ class ContractTest {
             }
         }
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        // Its rate, its burst, and what nodes give a caller before they have heard of its account.
+        // The rate, the burst, and the advance that nodes grant before they know the caller's balance.
         assertThat(let).as("refused %d", refused).isLessThan((int) (50 * seconds) + 2 * 50 + 30);
         assertThat(refused).isPositive();
         assertThat(cluster.at("a").tagDiscover(new TagDiscoveryQuery(List.of(TAG))))

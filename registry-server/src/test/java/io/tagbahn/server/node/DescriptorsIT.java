@@ -26,8 +26,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * FF-32: a node whose process may open few files, and many more clients than that, for a minute. The minute and the times after
- * which the node ends connections by itself are a quarter of what they are; clients whose connections end come again.
+ * A node with a low file descriptor limit serves many more clients than that for a minute. The minute and the node's
+ * connection timeouts are scaled to a quarter. Clients reconnect when their connection closes.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the limit is set by ulimit")
 @Tag("slow")
@@ -36,14 +36,14 @@ class DescriptorsIT {
     private static final int FILES_MAX = 256;
     private static final int CLIENTS = 400;
     private static final int LINES_MAX = 1_000;
-    /** With {@code -Ddescriptors.quarters=4} it takes the whole minute, with the usual times. */
+    /** {@code -Ddescriptors.quarters=4} runs the full minute with the default timeouts. */
     private static final long QUARTERS = Long.getLong("descriptors.quarters", 1);
 
     private static final Duration HELD = Duration.ofSeconds(15 * QUARTERS);
     private static final List<String> TIMES = List.of(
             "rpc.first-frame-timeout=" + 2_500 * QUARTERS + "ms",
             "rpc.stalled-frame-timeout=" + 7_500 * QUARTERS + "ms");
-    /** Ten times a second: so many connections are made again that were closed. */
+    /** The number of closed connections reopened every 100 ms. */
     private static final int AGAIN_MAX = 20;
 
     @TempDir
@@ -78,7 +78,7 @@ class DescriptorsIT {
         return channel;
     }
 
-    /** Makes some of the connections again that the node has closed; tells how many. */
+    /** Reopens some connections that the node closed and returns how many. */
     private static int connectAgain(List<SocketChannel> clients, InetSocketAddress address) throws IOException {
         int made = 0;
         for (int i = 0; i < clients.size() && made < AGAIN_MAX; i++) {

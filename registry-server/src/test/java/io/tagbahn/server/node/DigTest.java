@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The DNS port of a node, asked by BIND's dig; skipped where that is missing, unless TAGBAHN_REQUIRE_CLIENTS is set. */
+/** Queries a node with BIND's dig. Skipped if dig is missing, unless TAGBAHN_REQUIRE_CLIENTS is set. */
 class DigTest {
 
     private static final String NS = "http://example.org/works#";
@@ -43,7 +43,7 @@ class DigTest {
         }
     }
 
-    /** Ends by dig's own timeout where nothing is answered. */
+    /** Relies on dig's own timeout if there is no response. */
     private String dig(String... question) throws IOException, InterruptedException {
         String port = String.valueOf(at.node().dnsAddress().orElseThrow().getPort());
         List<String> command = new ArrayList<>(List.of("dig", "@127.0.0.1", "-p", port));

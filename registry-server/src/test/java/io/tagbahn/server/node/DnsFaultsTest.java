@@ -30,7 +30,7 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** Faults of other registries' DNS that users met in the field, tried here over real sockets. */
+/** Regression tests for DNS faults reported in other registries, over real sockets. */
 class DnsFaultsTest {
 
     private static final int HEADER_BYTES = 12;
@@ -47,7 +47,7 @@ class DnsFaultsTest {
 
     // ------------------------------------------------------------ letter case
 
-    /** FF-03: resolvers that ask in random letter case. */
+    /** Some resolvers randomize the letter case of queries. */
     @Test
     void caseMakesNoDifferenceAndComesBackAsItWas() {
         long seed = 3;
@@ -110,7 +110,7 @@ class DnsFaultsTest {
 
     // ------------------------------------------------------------ truncation
 
-    /** FF-17: more instances than a datagram takes. */
+    /** There are more instances than fit into a datagram. */
     @Test
     void whatDoesNotFitIsLeftOutFairlyAndSaidToBe() {
         List<String> names = List.of("s", "a-service-with-a-rather-long-name", longest());
@@ -137,7 +137,7 @@ class DnsFaultsTest {
         return instance(name + number, name, "10.1." + number / 250 + "." + (1 + number % 250), 8_000 + number);
     }
 
-    /** As long as a name can be below {@code service.tagbahn.}, all its labels as long as they can be. */
+    /** The longest possible name under {@code service.tagbahn.}, with labels of maximum length. */
     private static String longest() {
         String label = "l".repeat(63);
         return label + "." + label + "." + label + "." + "l".repeat(255 - 3 * 64 - 1 - 17 - 1);
@@ -174,7 +174,7 @@ class DnsFaultsTest {
             answer.answers()
                     .forEach(record -> seen.add(((SRVRecord) record).getTarget().toString()));
         }
-        // 10 of 40 at a time: one is left out of all 200 with a probability of 1e-25.
+        // With 10 of 40 per response, the probability that all 200 responses miss a given one is 1e-25.
         assertThat(seen).hasSize(40);
     }
 
@@ -194,7 +194,7 @@ class DnsFaultsTest {
         assertThat(answer.additional()).isEmpty();
     }
 
-    /** Resolvers would remember that there is no such name. */
+    /** Resolvers would cache NXDOMAIN. */
     @Test
     void serviceThatIsMoreThanTheNodeSendsIsNotSaidToBeUnknown() {
         at.restart(Map.of("rpc.frame-bytes", "65536"));
@@ -207,9 +207,9 @@ class DnsFaultsTest {
         assertThat(at.dns().tcp("large.service.tagbahn.", Type.A).code()).isEqualTo(Rcode.SERVFAIL);
     }
 
-    // ------------------------------------------------------------ nothing there
+    // ------------------------------------------------------------ negative responses
 
-    /** FF-21: IPv6 asked for first, and names that nobody knows yet. */
+    /** Covers resolvers that query IPv6 first, and names that are not registered yet. */
     @Test
     void nothingOfATypeIsNotAnUnknownName() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
@@ -225,7 +225,7 @@ class DnsFaultsTest {
         }
     }
 
-    /** Until the names are known, it isn't known either that there is no such name. */
+    /** The node cannot return NXDOMAIN until it has loaded the names. */
     private void awaitNames() {
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> at.dns().udp("nothing.service.tagbahn.", Type.A).code() != Rcode.SERVFAIL);
@@ -240,7 +240,7 @@ class DnsFaultsTest {
         assertThat(Math.min(authority.getTTL(), authority.getMinimum())).isEqualTo(1);
     }
 
-    /** FF-21: a stub that remembers what isn't there. */
+    /** Uses a stub resolver with a negative cache. */
     @Test
     void newServiceShowsOnceTheMemoryOfItsAbsenceIsOver() throws Exception {
         awaitNames();
@@ -280,7 +280,7 @@ class DnsFaultsTest {
                 .hasSize(1);
     }
 
-    // ------------------------------------------------------------ too much
+    // ------------------------------------------------------------ overload
 
     @Test
     void whoeverHasUsedUpItsQuotaIsToldSoAndCounted() {

@@ -38,7 +38,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** The DNS port of a node, asked over real sockets through a client that shares no code with it. */
+/** Queries a node's DNS port over real sockets, with an independent DNS library. */
 @Tag("new-jdk")
 class DnsTest {
 
@@ -61,7 +61,7 @@ class DnsTest {
                 .until(() -> at.dns().udp("nothing.service.tagbahn.", Type.A).code() == Rcode.NXDOMAIN);
     }
 
-    // ------------------------------------------------------------ what names stand for
+    // ------------------------------------------------------------ name resolution
 
     @Test
     void serviceHasTheAddressesOfItsInstancesAndTheirPorts() {
@@ -208,7 +208,7 @@ class DnsTest {
         assertThat(data(at.dns().udp("books.service.tagbahn.", Type.A))).containsExactly("10.0.0.1", "10.0.0.2");
     }
 
-    // ------------------------------------------------------------ what is no proper query
+    // ------------------------------------------------------------ invalid queries
 
     @Test
     void whatIsNotAnsweredIsRefusedWithTheCodeForIt() throws IOException {
@@ -248,7 +248,7 @@ class DnsTest {
         assertThat(answered.message().getOPT().getPayloadSize()).isEqualTo(1_232);
     }
 
-    /** Two servers that answer each other's answers would never end. */
+    /** Two servers that respond to each other's responses would loop forever. */
     @Test
     void answersAreNotAnswered() {
         Message answer = at.dns().query("tagbahn.", Type.SOA);
@@ -287,7 +287,7 @@ class DnsTest {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
         }
         if (bytes.length > 0) {
-            bytes[0] |= (byte) 0x80; // an id that no good query has: what it is told is taken for no other's answer
+            bytes[0] |= (byte) 0x80; // an id that no valid query uses, so its response is not mistaken for another
         }
         return bytes;
     }
@@ -304,7 +304,7 @@ class DnsTest {
         }
         try (Socket socket = at.dns().connect()) {
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            // Those that a slow machine had to turn away come once more; each is told one thing each time.
+            // Resend the queries that a slow machine shed. Each query gets one response per round.
             for (int round = 0; round < 100 && !unanswered.isEmpty(); round++) {
                 Map<Integer, Message> asked = new HashMap<>(unanswered);
                 ByteBuffer all = ByteBuffer.allocate(1 << 20);
@@ -398,7 +398,7 @@ class DnsTest {
                     await().atMost(Duration.ofSeconds(20))
                             .untilAsserted(() -> assertThat(data(each.udp("books.service.tagbahn.", Type.A)))
                                     .containsExactly("10.0.0.1"));
-                    // A node that is short of time says so for a while.
+                    // An overloaded node returns temporary failures for a while.
                     await().atMost(Duration.ofSeconds(20))
                             .untilAsserted(() -> assertThat(data(each.udp("works.concept.tagbahn.", Type.A)))
                                     .containsExactly("10.0.0.1"));

@@ -30,7 +30,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** The case study asked on every way there is, over real sockets, while a host of it drains and comes back. */
+/** Queries the case study through every API, over real sockets, while one host drains and returns. */
 class DrainingEverywhereTest {
 
     private static final String OBRAS = "http://example.org/obras";
@@ -51,7 +51,7 @@ class DrainingEverywhereTest {
                 "node.data-dir", folder.toString(),
                 "http.listen", "127.0.0.1:0",
                 "dns.listen", "127.0.0.1:0",
-                "sparql.copy-age", "1h", // not by its age
+                "sparql.copy-age", "1h", // so that cache expiry does not explain a change
                 "dns.concepts", "works=" + OBRAS + "#Obra"));
         try (Node node = Node.start(config);
                 TestingCaller caller = new TestingCaller(node.address());

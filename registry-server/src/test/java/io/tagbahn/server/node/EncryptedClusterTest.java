@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes with keys, over sockets of the loopback. */
+/** Nodes with cluster keys, over loopback sockets. */
 @Tag("new-jdk")
 final class EncryptedClusterTest {
 

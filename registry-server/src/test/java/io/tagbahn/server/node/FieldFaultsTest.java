@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What has gone wrong in other registries, tried on a real node over Thrift. */
+/** Regression tests for faults reported in other registries, on a real node over Thrift. */
 class FieldFaultsTest {
 
     private static final List<String> ODD = List.of(
@@ -78,7 +78,7 @@ class FieldFaultsTest {
         node.close();
     }
 
-    /** Slashes, percent signs, blanks: refused with a reason, or good for everything that is done with an id. */
+    /** An id with slashes, percent signs or spaces is either rejected with a reason or works in every operation. */
     @Test
     void oddIdIsRefusedAtRegistrationOrCanBeReadAndRemoved() {
         SplittableRandom random = new SplittableRandom(16);

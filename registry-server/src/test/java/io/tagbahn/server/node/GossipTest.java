@@ -30,7 +30,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that find each other, over sockets of the loopback. */
+/** Gossip membership over loopback sockets. */
 final class GossipTest {
 
     @TempDir
@@ -57,7 +57,7 @@ final class GossipTest {
         }
     }
 
-    /** FF-18: the node that all others name as their only seed starts again, with no seed of its own. */
+    /** The only seed of all other nodes restarts, and has no seed of its own. */
     @Test
     void onlySeedThatStartsAgainFindsItsClusterAndAnswersNothingEmpty() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
@@ -71,10 +71,10 @@ final class GossipTest {
                         .setLeaseMillis(3_600_000));
             }
             nodes.kill("a");
-            // The port after that of callers may have become that of any connection.
+            // An outgoing connection may have taken the port after the client port.
             nodes.start("a", listen, Map.of("cluster.listen", "127.0.0.1:0"));
             try (TestingCaller a = nodes.caller("a")) {
-                // It answers from the moment that it has started, and never that there is nothing.
+                // It responds as soon as it has started, and never with an empty result.
                 assertThat(a.tagDiscoverResult(new TagDiscoveryQuery(List.of("urn:x"))
                                         .setContext(new CallContext().setDeadlineMillis(20_000)))
                                 .getPeers())
@@ -99,7 +99,7 @@ final class GossipTest {
                         .until(() -> GossipingNodes.member(a, "c").getState() == MemberState.DEAD);
                 nodes.awaitAgreement();
                 long incarnation = GossipingNodes.member(a, "c").getIncarnation();
-                // No seeds: what it remembers is enough.
+                // No seeds: the persisted members are enough.
                 nodes.start("c", address, Map.of("cluster.listen", forMembers));
                 nodes.awaitAgreement();
                 assertThat(GossipingNodes.member(a, "c").getIncarnation()).isGreaterThan(incarnation);

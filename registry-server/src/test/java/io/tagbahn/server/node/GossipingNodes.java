@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Nodes of this process that find each other over sockets. */
+/** In-process nodes that gossip over sockets. */
 final class GossipingNodes implements AutoCloseable {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(40);
@@ -27,7 +27,7 @@ final class GossipingNodes implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Starts a node at a free port. */
+    /** Starts a node on a free port. */
     Node start(String id, String... seeds) {
         return start(id, "127.0.0.1:0", Map.of("cluster.seeds", String.join(",", seeds)));
     }
@@ -84,7 +84,7 @@ final class GossipingNodes implements AutoCloseable {
         return new TestingCaller(node(id).address());
     }
 
-    /** Waits until all running nodes are ready, and each sees exactly them alive. */
+    /** Waits until all running nodes are ready and each sees exactly those nodes as alive. */
     void awaitAgreement() {
         Set<String> running;
         synchronized (nodes) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that check real servers, seen by those who look instances up. */
+/** Health checks of real servers, observed through lookups. */
 class HealthCheckingTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

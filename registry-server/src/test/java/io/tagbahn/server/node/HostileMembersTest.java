@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What strangers send to the ports for members of a cluster with keys, and of one without. */
+/** Unauthenticated traffic to the member ports of clusters with and without keys. */
 final class HostileMembersTest {
 
     private static final String CLUSTER = "tagbahn";
@@ -58,7 +58,7 @@ final class HostileMembersTest {
         return nodes;
     }
 
-    /** A seal of one that has keys. */
+    /** A packet cipher with the given authority's keys. */
     private PacketCipher seal(String authority, String cluster) throws BadKeys {
         KeyFolder keys = TestingKeys.of(authority, cluster, folder.resolve(authority + "-" + cluster));
         ClusterKeys held = ClusterKeys.open(keys.of("any"), cluster, "any", InstantSource.system());
@@ -73,7 +73,7 @@ final class HostileMembersTest {
         }
     }
 
-    /** Tells every node of the death and the leave of the next one, as the one after it would. */
+    /** Sends each node forged death and leave messages about the next node, in the name of the one after that. */
     private static void forgeDeaths(GossipingNodes nodes, String cluster, UnaryOperator<byte[]> form)
             throws IOException {
         Map<String, Long> incarnations = incarnations(nodes);
@@ -123,7 +123,7 @@ final class HostileMembersTest {
             forgeDeaths(nodes, CLUSTER, otherKeys::seal);
             awaitCount(nodes, "packets.unopened", 2 * ROUNDS);
             nodes.awaitAgreement();
-            // In this order: what is sent in between may not be missing.
+            // Read in this order, so that packets sent in between are not missed.
             long taken = countAll(nodes, "packets.taken");
             assertThat(taken).isLessThanOrEqualTo(countAll(nodes, "gossip.datagrams-sent"));
         } finally {
@@ -148,7 +148,7 @@ final class HostileMembersTest {
     @Test
     void packetThatIsSentAgainIsNotHeardAgain() throws Exception {
         try (GossipingNodes nodes = threeNodes(true)) {
-            // The nodes' own keys: a packet as one who listens on the network could have recorded it.
+            // Uses the nodes' own keys, like a packet recorded by an eavesdropper.
             KeyFolder keys = KeyFolder.open(folder.resolve("keys"), new SecureRandom());
             try (ClusterKeys held = ClusterKeys.open(keys.of("b"), CLUSTER, "b", InstantSource.system())) {
                 byte[] recorded =

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tokens at the HTTP port: none, one that is limited to the name "shop" and to books, and one for everything. */
+/** Authorization on the HTTP port with no token, a token limited to the name "shop" and to books, and a full token. */
 final class HttpAccessTest {
 
     private static final String NS = "http://example.org/works#";
@@ -50,7 +50,7 @@ final class HttpAccessTest {
     private static String full;
     private static String limited;
 
-    /** An operation as the OpenAPI document names it, and its status with each of the tokens. */
+    /** An operation of the OpenAPI document and its expected status for each token. */
     record Call(String operation, String query, String body, int ofNone, int ofLimited, int ofFull) {}
 
     @BeforeAll
@@ -189,7 +189,7 @@ final class HttpAccessTest {
                 "/v1/instances/s",
                 "/v1/entries",
                 "/v1/matches?mode=cover&concept=http://example.org/works%23Novel",
-                // Nothing matches these, and broader tags nearly do.
+                // These have no matches, but broader tags are near misses.
                 "/v1/matches?concept=http://example.org/works%23Novel",
                 "/v1/watch?concept=http://example.org/works%23Novel"
             })

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real node, asked over HTTP. */
+/** The HTTP API of a real node. */
 @Tag("new-jdk")
 final class HttpApiTest {
 
@@ -95,7 +95,6 @@ final class HttpApiTest {
         assertThat(caller.allNames(10)).isEmpty();
     }
 
-    // FF-16 of the field faults: what can be registered can be read and removed, or it is refused at once.
     @Test
     void everyIdCanBeReadAndRemovedOrIsRefusedWhenItIsRegistered() {
         long seed = 16;
@@ -425,7 +424,7 @@ final class HttpApiTest {
         assertThat(heartbeatAroundARead("greedy")).contains("HTTP/1.1 200");
     }
 
-    /** The answer to a heartbeat between whose head and body the same caller reads. */
+    /** Sends a heartbeat's headers, makes a read as the same caller, then sends the body. Returns the response. */
     private String heartbeatAroundARead(String name) throws IOException {
         String body = "{\"leases\":[]}";
         String head = "POST /v1/heartbeats HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n"
@@ -444,7 +443,7 @@ final class HttpApiTest {
         }
     }
 
-    // ------------------------------------------------------------ the document
+    // ------------------------------------------------------------ OpenAPI document
 
     @Test
     void answersAreAsTheDocumentSays() throws Exception {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The HTTP port of a real node, met by callers that do not speak as they should. */
+/** Malformed and abusive requests to the HTTP port of a real node. */
 final class HttpHostileTest {
 
     private static final String HOST = "host: localhost\r\n";
@@ -77,7 +77,7 @@ final class HttpHostileTest {
         socket.getOutputStream().flush();
     }
 
-    /** All that comes until the other side closes. */
+    /** Reads until the other side closes. */
     private static String rest(Socket socket) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         InputStream in = socket.getInputStream();
@@ -87,7 +87,7 @@ final class HttpHostileTest {
                 all.write(buffer, 0, read);
             }
         } catch (SocketException e) {
-            assertThat(e).hasMessageContaining("reset"); // as good as a close
+            assertThat(e).hasMessageContaining("reset"); // equivalent to a close
         }
         return all.toString(ISO_8859_1);
     }
@@ -187,7 +187,7 @@ final class HttpHostileTest {
     void requestsThatAreSentAheadAreAnsweredInTheirOrder() throws IOException {
         StringBuilder requests = new StringBuilder();
         for (int i = 0; i < 500; i++) {
-            // Some of them are answered later than the next would be.
+            // Some requests take longer than the ones after them.
             requests.append("GET ")
                     .append(i % 50 == 7 ? "/v1/watch?tag=s&waitMillis=0" : "/v1/owners?tag=t" + i)
                     .append(" HTTP/1.1\r\n")
@@ -259,7 +259,7 @@ final class HttpHostileTest {
                     send(socket, "GET /v1/instances/a HTTP/1.1\r\n" + HOST + "\r\n");
                 }
             } catch (SocketException e) {
-                assertThat(e).isNotNull(); // closed while more was sent
+                assertThat(e).isNotNull(); // closed while the request was being sent
             }
             await().until(() -> counted("http.closed.stalled-reader") == stalled + 1);
             assertThat(counted("http.requests") - requests).isLessThan(1_000);
@@ -327,10 +327,10 @@ final class HttpHostileTest {
                 int first = socket.getInputStream().read();
                 assertThat(first).as("seed %d, request %d", seed, i).isIn(-1, (int) 'H');
             } catch (SocketTimeoutException | SocketException e) {
-                assertThat(e).isNotNull(); // it waits for the rest, or has closed
+                assertThat(e).isNotNull(); // the node is waiting for more input, or has closed
             }
             if (i % FUZZ_REQUESTS_PER_CHECK == 0) {
-                // Connections that the node has not yet seen closed may use up all that it allows.
+                // Connections whose close the node has not yet seen may exhaust its limit.
                 await("health with seed " + seed + " after request " + i)
                         .pollDelay(Duration.ZERO)
                         .ignoreException(SocketException.class)

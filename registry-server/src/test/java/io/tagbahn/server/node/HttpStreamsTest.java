@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Streams of events from a real node. */
+/** Event streams from a real node. */
 final class HttpStreamsTest {
 
     @TempDir
@@ -37,7 +37,7 @@ final class HttpStreamsTest {
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", folder.toString(),
                 "node.drain", "3s",
-                // Else a slow machine turns some of many readers away, and these don't come back.
+                // Otherwise a slow machine sheds some readers, and they do not reconnect.
                 "admission.mode", "observe",
                 "http.stalled-timeout", "2s")));
         web = new TestingWeb(node.httpAddress().orElseThrow());
@@ -54,7 +54,7 @@ final class HttpStreamsTest {
                 .isEqualTo(200);
     }
 
-    /** One reader, by a plain socket. */
+    /** A stream reader on a plain socket. */
     private final class Reader implements AutoCloseable {
         private final Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
@@ -70,7 +70,7 @@ final class HttpStreamsTest {
                             .getBytes(UTF_8));
         }
 
-        /** The data of the next event of a kind; chunk sizes and comments are passed over. */
+        /** The data of the next event of a kind. Skips chunk sizes and comments. */
         String next(String kind) throws IOException {
             String event = "";
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -151,7 +151,7 @@ final class HttpStreamsTest {
                 readers.add(new Reader("/v1/watch?tag=s", ""));
                 assertThat(instances(readers.get(i).next("change"))).isEqualTo(1);
             }
-            // One for each question on each loop, of which there are few.
+            // One per query on each of the few event loops.
             await().untilAsserted(
                             () -> assertThat(web.get("/metrics").response().body())
                                     .containsPattern("\ntagbahn_watch_readers [2-9]\\.0\n"));
@@ -191,7 +191,7 @@ final class HttpStreamsTest {
         }
     }
 
-    // FF-35 of the field faults, in small: many readers of what changes all the time, health and metrics meanwhile.
+    // Many readers follow constantly changing data while health and metrics are requested.
     @Test
     void manyReadersHearOfChangesAndHealthAndMetricsAnswerMeanwhileWithoutAThreadEach() throws IOException {
         register("i0", "s0");
@@ -251,7 +251,7 @@ final class HttpStreamsTest {
                 Map<String, Long> counts = node.counters().join();
                 boolean open = counts.getOrDefault("http.streams-open", -1L) == 1L;
                 if (open && counts.getOrDefault("http.events", -1L) == before) {
-                    quietRounds.incrementAndGet(); // much has changed, and nothing was written for it
+                    quietRounds.incrementAndGet(); // many changes happened, but nothing was written to this reader
                 }
                 return counts.getOrDefault("http.closed.stalled-reader", 0L) == 1L;
             });

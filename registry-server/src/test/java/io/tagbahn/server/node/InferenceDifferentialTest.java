@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Answers by meaning on several nodes, while axioms and tags come and go, beside those of a closure that is worked out from
- * scratch with the naive algorithm each time (FF-08 of the field faults).
+ * Compares semantic results on several nodes with a naive closure computed from scratch, while axioms and tags are
+ * added and removed.
  */
 class InferenceDifferentialTest {
 
@@ -72,7 +72,7 @@ class InferenceDifferentialTest {
         }
     }
 
-    /** Which term is narrower than which, and by how many steps: all pairs, again and again until nothing changes. */
+    /** Computes the distance between all pairs of terms by iterating to a fixed point. */
     private static final class NaiveClosure {
         private final List<String> terms = new ArrayList<>();
         private final int[][] up;
@@ -141,7 +141,7 @@ class InferenceDifferentialTest {
         }
     }
 
-    /** What answers, as {@code tag degree distance}. */
+    /** The expected matches, as {@code tag degree distance}. */
     private static Set<String> expected(NaiveClosure closure, String[] asked, MatchMode mode, Iterable<String[]> tags) {
         Set<String> answers = new TreeSet<>();
         for (String[] tag : tags) {

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What has gone wrong in systems like this one, with ontologies and watches. */
+/** Regression tests for ontology and watch faults reported in similar systems. */
 class InferenceFaultsTest {
 
     private static final String IRI = "http://example.org/f";
@@ -83,7 +83,7 @@ class InferenceFaultsTest {
         cluster.close();
     }
 
-    /** Registered for longer than a test takes on a busy machine. */
+    /** Uses a lease that outlasts the test on a busy machine. */
     private static RegisterQuery lasting(Instance instance) {
         return new RegisterQuery(instance, List.of()).setLeaseMillis(600_000);
     }
@@ -112,7 +112,7 @@ class InferenceFaultsTest {
         refused(mediaType, document.getBytes(StandardCharsets.UTF_8), reason);
     }
 
-    /** FF-27: nothing that a document names is fetched, whatever would answer there. */
+    /** Nothing that a document references is fetched. */
     @Test
     void hostileDocumentsAreRefusedOrHarmlessAndFetchNothing() throws IOException {
         try (ServerSocket canary = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -151,7 +151,6 @@ class InferenceFaultsTest {
         assertInForce();
     }
 
-    /** FF-29. */
     @Test
     void escapesThatStandForNoCharacterAreRefusedWithTheirPlace() {
         for (String bad : List.of("<urn:\\uD800>", "\"\\uDC00\\uD800\"", "\"\\U00110000\"")) {
@@ -161,7 +160,6 @@ class InferenceFaultsTest {
         }
     }
 
-    /** FF-30. */
     @Test
     void circlesAndLongChainsAreTaken() {
         StringBuilder document = new StringBuilder(triple("Book", "Work"));
@@ -187,7 +185,7 @@ class InferenceFaultsTest {
         assertInForce();
     }
 
-    /** A connection with little room whose owner doesn't read while it has better to do. */
+    /** A connection with a small buffer that is read only on demand. */
     private static final class SlowReader implements AutoCloseable {
         private static final int WATCHES = 300;
         private static final int BUFFER_BYTES = 4_096;
@@ -216,7 +214,7 @@ class InferenceFaultsTest {
             protocol.getTransport().flush();
         }
 
-        /** Reads the next answer, whichever watch it is of, and has that go on. */
+        /** Reads the next response of any watch and renews that watch. */
         void read() throws TException {
             int watch = protocol.readMessageBegin().seqid;
             Discovery.watch_result result = new Discovery.watch_result();
@@ -235,7 +233,7 @@ class InferenceFaultsTest {
             ask(watch);
         }
 
-        /** Many may have been refused at once: one pause is for all of them. */
+        /** Many watches may be shed at once; one pause covers them all. */
         private void pause(Duration again) {
             if (System.nanoTime() - pausedNanos > again.toNanos()) {
                 LockSupport.parkNanos(again.toNanos());
@@ -257,7 +255,7 @@ class InferenceFaultsTest {
         return told.getTags().getPeers().values().stream().mapToInt(List::size).sum();
     }
 
-    /** FF-25: nothing is skipped for who reads slowly, and another watcher is told meanwhile of each change in time. */
+    /** A slow reader misses nothing, and another watcher still receives each change in time. */
     @Test
     void manyWatchesOnOneSlowConnectionAreAllToldInTheEndAndHoldUpNobody() throws Exception {
         int rounds = 2;
@@ -307,7 +305,7 @@ class InferenceFaultsTest {
                     if (over.get() || error != null) {
                         return;
                     }
-                    // More wake up at once than the node answers: watches are the first that it refuses.
+                    // More watches wake up than the node can serve, and watches are shed first.
                     Optional<Duration> again = WireErrors.error(result).flatMap(TestingCaller::again);
                     if (again.isPresent()) {
                         CompletableFuture.delayedExecutor(again.get().toMillis(), TimeUnit.MILLISECONDS)
@@ -325,7 +323,7 @@ class InferenceFaultsTest {
                 });
     }
 
-    /** FF-35: very many watch what changes all the time; writers get through, status answers, and all are right in the end. */
+    /** With many watchers of constantly changing data, writes and status calls succeed, and all watchers converge. */
     @Test
     void watchersOfWhatChangesAllTheTimeHoldUpNeitherWritersNorStatus() throws Exception {
         int watchers = 2_000;

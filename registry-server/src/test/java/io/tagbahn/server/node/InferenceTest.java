@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ontologies and discovery by meaning, over Thrift. */
+/** Ontologies and semantic discovery, over Thrift. */
 @Tag("new-jdk")
 class InferenceTest {
 
@@ -105,7 +105,7 @@ class InferenceTest {
         return whole(node, new SemanticQuery(pattern));
     }
 
-    /** An answer that doesn't call itself incomplete; straight after nodes came some do. */
+    /** Waits for a complete result. Results can be incomplete just after nodes join. */
     private SemanticResult whole(String node, SemanticQuery query) {
         List<SemanticResult> whole = new ArrayList<>();
         eventually(() -> {
@@ -380,7 +380,7 @@ class InferenceTest {
             many[i] = EX + "unknown" + i;
         }
         assertThat(warnings("h", many)).hasSize(100);
-        // What is odd is registered all the same, and matches.
+        // A tag with a warning is still registered, and matches.
         assertThat(tags(whole("n2", EX + "Livo"))).containsExactly(EX + "Livo");
         assertThat(tags(whole("n2", statement("*", "temUmGenero", "Genero").replace("<" + EX + "*>", "*"))))
                 .contains(statement("Terror", "temUmGenero", "Terror"));

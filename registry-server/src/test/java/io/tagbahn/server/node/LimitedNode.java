@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A process with a node: says {@code ready HOST:PORT}, and ends with its input. */
+/** Runs a node, prints {@code ready HOST:PORT}, and exits when standard input closes. */
 final class LimitedNode {
 
     private LimitedNode() {}

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node shows to Prometheus, read over HTTP. */
+/** A node's Prometheus metrics, scraped over HTTP. */
 class MetricsTest {
 
     private static final Path DOCS = Path.of("..", "docs");
 
-    /** What series of a summary or histogram end in, besides their name. */
+    /** The suffixes of summary and histogram series. */
     private static final Pattern PART = Pattern.compile("_(bucket|sum|count|max)$");
 
     @TempDir
@@ -179,10 +179,10 @@ class MetricsTest {
                         () -> assertThat(value(scrape(), "tagbahn_leases")).isEqualTo(1));
     }
 
-    /** Otherwise whoever sends requests could fill the memory of the node, and of Prometheus. */
+    /** Otherwise any client could exhaust the memory of the node and of Prometheus. */
     @Test
     void whatCallersMakeUpMakesNoSeries() {
-        ask("GET", "/metrics"); // its own series comes with its first request
+        ask("GET", "/metrics"); // the scrape's own series appears with its first request
         Set<String> before = series(scrape());
 
         ask("NONSENSE", "/metrics");
@@ -196,7 +196,7 @@ class MetricsTest {
         assertThat(after).isEmpty();
     }
 
-    /** Those of the process come with what happens in it. */
+    /** Process series appear as JVM events occur. */
     private static Set<String> series(String scraped) {
         return scraped.lines()
                 .filter(line -> line.startsWith("tagbahn_"))

@@ -57,7 +57,7 @@ class NodeLifecycleTest {
                 .collect(Collectors.toSet());
     }
 
-    /** Netty tells that a loop has ended a moment before its thread has. */
+    /** Netty reports a loop as terminated just before its thread exits. */
     private static void awaitNoThreads() {
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> assertThat(threads()).isEmpty());
@@ -166,7 +166,7 @@ class NodeLifecycleTest {
                     .satisfies(
                             address -> assertThat(address.isLoopbackAddress()).isFalse());
         } catch (InvalidConfig e) {
-            assertThat(e.key()).isEqualTo("node.advertise"); // a machine with nothing but the loopback
+            assertThat(e.key()).isEqualTo("node.advertise"); // the machine has only a loopback interface
         }
         assertThat(AdvertisedAddress.of(config("node.listen", "[::1]:0"), 9)).hasToString("[::1]:9");
         assertThat(AdvertisedAddress.of(config("node.advertise", "a.example:1"), 9))

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real node, asked over real connections. */
+/** A real node, over real connections. */
 @Tag("new-jdk")
 class NodeTest {
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Targets for Prometheus, from a node that is not sure of them. */
+/** Prometheus targets from a degraded node. */
 class ScrapeFaultsTest {
 
     @Test
@@ -21,7 +21,7 @@ class ScrapeFaultsTest {
                         "node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "lease.min", "100ms")));
                 TestingCaller caller = new TestingCaller(node.address())) {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
-            // So many leases end together that the node holds them.
+            // So many leases expire together that self-preservation starts.
             for (int i = 0; i < 25; i++) {
                 caller.register(new RegisterQuery(instance("i" + i, "s", "10.0.0.1", 80 + i), List.of("t"))
                         .setLeaseMillis(100));

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Questions in SPARQL, by a stock client over HTTP, to a node of three. */
+/** SPARQL queries from a stock HTTP client to one node of a three-node cluster. */
 @Tag("new-jdk")
 class SparqlTest {
 
@@ -74,7 +74,7 @@ class SparqlTest {
                         "5000",
                         "sparql.rows-held",
                         "20000",
-                        // What is refused for memory is not to run out of time first on a machine that is busy.
+                        // On a busy machine, queries that should hit the memory limit must not time out first.
                         "sparql.time",
                         "1m"));
         cluster.start("n1", "n2", "n3");
@@ -111,7 +111,7 @@ class SparqlTest {
         listening.start();
     }
 
-    /** With a lease that is longer than any test takes: nobody sends heartbeats. */
+    /** Uses a lease longer than any test, because the tests send no heartbeats. */
     private static void register(Instance instance, String... tags) {
         cluster.at("n1").register(new RegisterQuery(instance, List.of(tags)).setLeaseMillis(3_600_000));
     }
@@ -140,7 +140,7 @@ class SparqlTest {
                 .build();
     }
 
-    /** The values of the first variable, as texts. */
+    /** The values of the first variable, as strings. */
     private static List<String> column(String query) {
         try (QueryExecution execution = execution(query)) {
             List<String> values = new ArrayList<>();
@@ -193,7 +193,7 @@ class SparqlTest {
         }
     }
 
-    // ------------------------------------------------------------ what is told
+    // ------------------------------------------------------------ results
 
     @Test
     void caseStudyIsAnsweredAsByTheRegistryItself() {
@@ -295,7 +295,7 @@ class SparqlTest {
         assertThat(text).isEqualTo(java.nio.file.Files.readString(Path.of("../docs/vocabulary.ttl")));
     }
 
-    // ------------------------------------------------------------ forms
+    // ------------------------------------------------------------ formats
 
     @ParameterizedTest
     @CsvSource(
@@ -371,7 +371,7 @@ class SparqlTest {
                 .isEqualTo(405);
     }
 
-    // ------------------------------------------------------------ what is refused
+    // ------------------------------------------------------------ rejected queries
 
     private static void assertRefused(HttpResponse<String> answer, String reason) {
         assertThat(answer.statusCode()).as(answer.body()).isIn(400, 503);
@@ -415,7 +415,7 @@ class SparqlTest {
 
     private static final AtomicInteger LOADED = new AtomicInteger();
 
-    /** What a query would load if it could. */
+    /** A function that a query would load if class loading were allowed. */
     public static final class Loaded extends org.apache.jena.sparql.function.FunctionBase1 {
         static {
             LOADED.incrementAndGet();
@@ -509,7 +509,7 @@ class SparqlTest {
                 "SELECT (COUNT(?s) AS ?x) { ?s tb:id ?o } HAVING (REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\"))",
             })
     void whatWouldTakeForEverEndsInTime(String query) {
-        // The registry may not be read in so short a time on a machine that is busy.
+        // On a busy machine, reading the registry may take longer than this.
         AtomicReference<HttpResponse<String>> ended = new AtomicReference<>();
         long[] tookNanos = new long[1];
         eventually(() -> {
@@ -536,7 +536,7 @@ class SparqlTest {
 
     @Test
     void replacementIsRefusedWhileItGrows() {
-        // Whoever expands all of it comes to the group that there is not, which is only an error of the expression.
+        // Full expansion would reach the missing group, which is only an expression error.
         assertRefused(
                 post("SELECT (REPLACE('" + "a".repeat(30_000) + "', '.+', '$0$0$0$9') AS ?x) {}"), "65536 characters");
         assertThat(column("SELECT (REPLACE('abcbd', '(b)(x)?', '$10$2\\\\$') AS ?x) {}"))
@@ -571,7 +571,7 @@ class SparqlTest {
                 "SELECT (COUNT(*) AS ?n) { " + crossed + " MINUS " + crossed + " }")) {
             assertThat(get(query).body()).as(query).contains("in memory");
         }
-        // What keeps little may look at much.
+        // A query that retains little may scan many rows.
         assertThat(column("SELECT (COUNT(*) AS ?n) { ?a tb:id ?b . ?c tb:id ?d . ?e tb:zone ?f . ?g tb:zone ?h ."
                         + " ?i tb:state ?j }"))
                 .containsExactly("53868");

@@ -61,8 +61,8 @@ import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller of a node over a real connection, that speaks in generated types and waits for each answer. Where a node is
- * busy it asks again when it was told to, as the contract has it: on a slow machine that is nothing unusual.
+ * A blocking Thrift caller that uses generated types over a real connection. It retries after the delay that a busy
+ * node requests, which is common on a slow machine.
  */
 final class TestingCaller implements AutoCloseable {
 
@@ -78,7 +78,7 @@ final class TestingCaller implements AutoCloseable {
         this(address, DEADLINE);
     }
 
-    /** @param deadline of each call; so long does one to a node that is gone take */
+    /** @param deadline the deadline of each call, and so the duration of a call to a dead node */
     TestingCaller(InetSocketAddress address, Duration deadline) {
         this.deadline = deadline;
         this.loops = EventLoops.start("testing-caller", 1, System::nanoTime);
@@ -93,12 +93,12 @@ final class TestingCaller implements AutoCloseable {
         this.asksAgain = false;
     }
 
-    /** The same caller, on the same connection, which tells of each refusal. */
+    /** Returns a caller on the same connection that does not retry. */
     TestingCaller asksOnce() {
         return new TestingCaller(this);
     }
 
-    /** Throws what the call ended with: the declared error as a {@link RegistryException}. */
+    /** Makes a call and throws its declared error as a {@link RegistryException}. */
     <R extends TBase<R, F>, F extends TFieldIdEnum, V> V call(
             String method, TBase<?, ?> arguments, Supplier<R> newResult, Function<R, V> value) {
         long endNanos = System.nanoTime() + deadline.toNanos();
@@ -116,7 +116,7 @@ final class TestingCaller implements AutoCloseable {
         }
     }
 
-    /** After how long a node that refused a call may be asked again; nothing where it is of no use. */
+    /** The delay before a rejected call may be retried; empty if a retry cannot help. */
     static Optional<Duration> again(RegistryException error) {
         return error instanceof Overloaded busy && busy.signal() != Signal.STOP
                 ? Optional.of(busy.retryAfter().orElse(ASK_AGAIN))
@@ -140,7 +140,7 @@ final class TestingCaller implements AutoCloseable {
         return new Instance(name, host, port).setId(id);
     }
 
-    /** As a node of another version of the protocol asks. */
+    /** Calls as a node with the given protocol version. */
     String memberAddress(String cluster, int version) {
         return call(
                 "memberAddress",
@@ -149,7 +149,7 @@ final class TestingCaller implements AutoCloseable {
                 Gossip.memberAddress_result::getSuccess);
     }
 
-    /** As a member sends a message on a stream. */
+    /** Sends a gossip stream message as a member. */
     byte[] exchange(String sender, byte[] message) {
         return call(
                 "exchange",
@@ -246,7 +246,7 @@ final class TestingCaller implements AutoCloseable {
                 Discovery.serviceNames_result::getSuccess);
     }
 
-    /** All pages together. */
+    /** The names from all pages. */
     List<String> allNames(int limit) {
         List<String> names = new ArrayList<>();
         @Nullable String cursor = null;

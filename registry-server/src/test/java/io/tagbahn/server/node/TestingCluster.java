@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Several nodes in this process that know each other by a list which a test can change. */
+/** In-process nodes with a member list that the test controls. */
 final class TestingCluster implements AutoCloseable {
 
     private final Path folder;
@@ -51,7 +51,7 @@ final class TestingCluster implements AutoCloseable {
         settings.putAll(more);
     }
 
-    /** Every member hears of a change before the method returns that made it. */
+    /** Notifies every member of a change before the changing method returns. */
     private final class Roster implements Membership {
         private final String self;
 
@@ -116,7 +116,7 @@ final class TestingCluster implements AutoCloseable {
         awaitReady();
     }
 
-    /** Has all nodes believe in a member that nobody knows anything of but its address: one that joined as others do. */
+    /** Adds a member that is only an address, as if it had joined normally. */
     void believeIn(String id, HostPort peerAddress) {
         for (NodeStage stage : List.of(NodeStage.JOINING, NodeStage.READY)) {
             synchronized (roster) {
@@ -163,7 +163,7 @@ final class TestingCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until all nodes are ready, and all of them see all others so. */
+    /** Waits until all nodes are ready and see each other as ready. */
     void awaitReady() {
         eventually(() -> nodes.values().stream().allMatch(node -> node.status().ready())
                 && nodes.values().stream()
@@ -180,13 +180,13 @@ final class TestingCluster implements AutoCloseable {
                 .until(condition::get);
     }
 
-    /** Ends a node without a word, and has the others notice. */
+    /** Stops a node abruptly and notifies the others. */
     void kill(String id) {
         silence(id);
         remove(id);
     }
 
-    /** Ends a node without a word, and nobody notices yet. */
+    /** Stops a node abruptly without notifying the others. */
     void silence(String id) {
         at(id).close();
         callers.remove(id);
@@ -194,7 +194,7 @@ final class TestingCluster implements AutoCloseable {
         nodes.remove(id);
     }
 
-    /** The others notice. */
+    /** Notifies the other nodes that a node is gone. */
     void forget(String id) {
         remove(id);
     }

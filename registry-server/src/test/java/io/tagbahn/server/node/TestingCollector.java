@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPInputStream;
 import zipkin2.codec.SpanBytesDecoder;
 
-/** A collector of traces that takes OTLP over HTTP, and Zipkin's form, and keeps what it is sent. */
+/** A trace collector that accepts OTLP over HTTP and Zipkin's format, and records the spans. */
 final class TestingCollector implements AutoCloseable {
 
     private final HttpServer server;
@@ -60,7 +60,7 @@ final class TestingCollector implements AutoCloseable {
         return List.copyOf(zipkinSpans);
     }
 
-    /** What has come so far. */
+    /** The spans received so far. */
     List<Span> spans() {
         return List.copyOf(spans);
     }

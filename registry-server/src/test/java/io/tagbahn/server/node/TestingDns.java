@@ -28,8 +28,8 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * A client of DNS that sends and receives bytes, and has another implementation of DNS read and write them. Where a node
- * can't answer now it asks again, as resolvers do: on a slow machine that is nothing unusual.
+ * A DNS client that uses an independent library for encoding. Like a resolver, it retries temporary failures, which are
+ * common on a slow machine.
  */
 final class TestingDns implements AutoCloseable {
 
@@ -51,7 +51,7 @@ final class TestingDns implements AutoCloseable {
         }
     }
 
-    /** An answer, as bytes and as they were read. */
+    /** A response, both parsed and raw. */
     record Answer(Message message, ByteBuffer bytes) {
 
         int code() {
@@ -66,19 +66,19 @@ final class TestingDns implements AutoCloseable {
             return message.getSection(Section.AUTHORITY);
         }
 
-        /** Without what is said of extensions. */
+        /** The additional records, without the OPT record. */
         List<Record> additional() {
             return message.getSection(Section.ADDITIONAL).stream()
                     .filter(record -> record.getType() != Type.OPT)
                     .toList();
         }
 
-        /** Whether the node had too much to do, or didn't know yet. */
+        /** Returns whether the node was overloaded or not ready. */
         boolean isForLater() {
             return code() == Rcode.SERVFAIL;
         }
 
-        /** Whether it is what was asked for, and not what another query is told late. */
+        /** Returns whether this responds to the given query, and not to an earlier one. */
         boolean isTo(Message query) {
             Record question = message.getQuestion();
             return message.getHeader().getID() == query.getHeader().getID()
@@ -118,7 +118,7 @@ final class TestingDns implements AutoCloseable {
         return answered(() -> udpOnce(query));
     }
 
-    /** The first answer, also where it tells to ask again. */
+    /** Returns the first response, even if it is a temporary failure. */
     Answer udpOnce(Message query) {
         send(query.toWire());
         Optional<Answer> answer = receive();
@@ -148,7 +148,7 @@ final class TestingDns implements AutoCloseable {
         }
     }
 
-    /** The next datagram; nothing where none comes. */
+    /** The next datagram, or empty if none arrives. */
     Optional<Answer> receive() {
         DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_BYTES_MAX], DATAGRAM_BYTES_MAX);
         try {

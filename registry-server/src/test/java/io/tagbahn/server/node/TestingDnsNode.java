@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A node that answers DNS, with who registers at it and who asks it; another one for each test. */
+/** Starts a DNS-enabled node, a Thrift caller and a DNS client for each test. */
 final class TestingDnsNode implements BeforeEachCallback, AfterEachCallback {
 
     private final Map<String, String> settings;
@@ -23,7 +23,7 @@ final class TestingDnsNode implements BeforeEachCallback, AfterEachCallback {
 
     private record Running(Path folder, Node node, TestingCaller caller, TestingDns dns) {}
 
-    /** @param settings besides those that let it listen */
+    /** @param settings added to the listener settings */
     TestingDnsNode(Map<String, String> settings) {
         this.settings = Map.copyOf(settings);
     }
@@ -54,7 +54,7 @@ final class TestingDnsNode implements BeforeEachCallback, AfterEachCallback {
         node().close();
     }
 
-    /** The same node anew, with other settings. */
+    /** Restarts the node with other settings. */
     void restart(Map<String, String> more) {
         stop();
         running = started(running().folder(), more);

@@ -14,7 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A caller of a node's HTTP port that follows no redirects; bodies are written with single quotes. */
+/** An HTTP client for a node that does not follow redirects. Bodies are written with single quotes. */
 final class TestingWeb {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,7 +30,7 @@ final class TestingWeb {
         this.base = "http://127.0.0.1:" + address.getPort();
     }
 
-    /** What came back. */
+    /** An HTTP response. */
     record Answer(HttpResponse<String> response) {
         int status() {
             return response.statusCode();
@@ -48,7 +48,7 @@ final class TestingWeb {
             }
         }
 
-        /** The end of a problem's type. */
+        /** The last part of the problem type. */
         String problem() {
             String type = json().path("type").asText();
             return type.substring(type.lastIndexOf(':') + 1);

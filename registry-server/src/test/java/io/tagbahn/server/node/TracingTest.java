@@ -95,7 +95,7 @@ class TracingTest {
                 .orElseThrow();
     }
 
-    /** Waits until the nodes that answered other nodes in a trace are these, and checks how the spans hang together. */
+    /** Waits until exactly these nodes have served peer calls in a trace, then checks the span tree. */
     private void assertTrace(int trace, String first, String asked, Set<String> others) {
         eventually(() -> spans(trace).stream()
                         .filter(span -> span.getName().equals("peer " + asked))
@@ -142,7 +142,7 @@ class TracingTest {
         cluster.at("n1").semanticDiscover(new SemanticQuery("http://example.org/t#1").setContext(context(3, "01")));
         assertTrace(3, "semanticDiscover", "match", Set.of("n2", "n3"));
 
-        // On a busy machine a node may be too late, and the answer then says that entries are missing: asked again.
+        // On a busy machine a node may respond late and make the result incomplete, so retry.
         AtomicInteger trace = new AtomicInteger(3);
         eventually(() -> {
             HttpResponse<String> listed = get("/v1/services", trace.incrementAndGet());
@@ -191,7 +191,7 @@ class TracingTest {
                 .anyMatch(span -> span.getName().equals("discover")
                         && span.getParentSpanId().isEmpty()
                         && span.getStatus().getCode() == Status.StatusCode.STATUS_CODE_ERROR));
-        // What nodes do by themselves belongs to no trace.
+        // Background work belongs to no trace.
         assertThat(collector.spans())
                 .noneMatch(span -> span.getName().startsWith("peer ")
                         && span.getParentSpanId().isEmpty());

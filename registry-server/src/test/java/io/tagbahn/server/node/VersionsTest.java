@@ -30,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of different versions of the protocol between nodes: they refuse each other, and nobody else notices. */
+/** Nodes with different peer protocol versions reject each other without affecting other nodes. */
 final class VersionsTest {
 
     private static final int LATER = ProtocolVersion.CURRENT + 1;
@@ -39,7 +39,7 @@ final class VersionsTest {
     @TempDir
     private Path folder;
 
-    /** Another node than this build's, as far as those that want to join it see. */
+    /** Looks like a node of a later protocol version to nodes that try to join it. */
     private static final class LaterNode implements AutoCloseable {
         private final EventLoops loops = EventLoops.start("later-node", 1, System::nanoTime);
         private final RpcServer server;
@@ -91,7 +91,7 @@ final class VersionsTest {
         }
     }
 
-    /** It would be the first of a cluster of its own, and tell its callers that nothing is registered. */
+    /** It would form its own cluster and report to callers that nothing is registered. */
     @Test
     void nodeDoesNotStartAloneWhereMembersThatItRemembersAreOfAnotherVersion() throws IOException {
         try (LaterNode later = new LaterNode();

@@ -71,7 +71,7 @@ class WatchTest {
 
     // ------------------------------------------------------------ catalogue
 
-    /** A reader of the catalogue, as clients are. */
+    /** Reads the catalogue as a client does. */
     private final class Copy {
         private final Set<String> entries = new TreeSet<>();
         private final Set<String> fresh = new TreeSet<>();
@@ -79,7 +79,7 @@ class WatchTest {
         private boolean filling = true;
         private int resets;
 
-        /** Reads one page; tells whether more can be had at once. */
+        /** Reads one page and returns whether more is available immediately. */
         boolean read(String node, long waitMillis, int limit) {
             CatalogPage page = cluster.at(node)
                     .catalog(new CatalogQuery().setToken(token).setLimit(limit).setWaitMillis(waitMillis));
@@ -136,7 +136,7 @@ class WatchTest {
             cluster.at("n" + (1 + (i + 1) % nodes)).deregister("i" + i, 0);
         }
         register("n1", "j", EX + "b", EX + "shared");
-        // Positions are good at any node.
+        // Positions are valid at any node.
         eventually(() -> isReady(() -> copy.readAll("n" + nodes)));
         eventually(() -> {
             copy.readAll("n" + nodes);
@@ -243,7 +243,7 @@ class WatchTest {
         assertThat(changed.isChanged()).isTrue();
         WatchResult settled = settled(changed, token -> watchTags("n1", token, 300, "<" + EX + "a>", "service"));
         assertThat(settled.getTags().getPeers()).containsOnlyKeys("<" + EX + "a>", "service");
-        // A reader that comes back finds what happened meanwhile, at any node.
+        // A returning reader finds the changes it missed, at any node.
         cluster.at(other).setStatus("i", InstanceStatus.DRAINING, "for a while");
         WatchResult gone = settled(settled, token -> watchTags(other, token, LONG_MILLIS, "<" + EX + "a>", "service"));
         assertThat(gone.getTags().getPeers()).isEmpty();
@@ -254,7 +254,7 @@ class WatchTest {
         WatchResult with(String token);
     }
 
-    /** The answer once nothing changes any more. */
+    /** The result once changes have stopped. */
     private static WatchResult settled(WatchResult from, Poll poll) {
         WatchResult last = from;
         for (WatchResult next = poll.with(from.getToken()); next.isChanged(); next = poll.with(last.getToken())) {
@@ -347,7 +347,7 @@ class WatchTest {
         return new CatalogQuery().setToken(token).setWaitMillis(LONG_MILLIS);
     }
 
-    /** Neither callers nor other nodes that wait for changes hold it up: it would be the whole of its drain. */
+    /** Long polls from callers or other nodes must not delay shutdown for the whole drain time. */
     @Test
     void nodeThatStopsTellsThoseWhoWaitForChangesAtOnce() throws Exception {
         start(1, 3, Map.of("node.drain", "60s"));
@@ -362,7 +362,7 @@ class WatchTest {
             CompletableFuture<CatalogPage> page = CompletableFuture.supplyAsync(() -> caller.catalog(catalog));
             assertThat(caller.status().isReady()).isTrue();
             CompletableFuture.runAsync(() -> cluster.node("n2").close()).get(LONG_MILLIS, TimeUnit.MILLISECONDS);
-            // The catalogue may have been told of a new beginning, since the node leaves.
+            // The catalogue reader may have received a reset, because the node is leaving.
             eventually(() -> watch.isCompletedExceptionally() && page.isDone());
         }
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is kept on disk and can't be had. */
+/** Stored ontologies that cannot be loaded. */
 class OntologyRepositoryTest {
 
     private static final byte[] TEXT =

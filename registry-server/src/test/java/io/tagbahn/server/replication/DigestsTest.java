@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hashes that are kept, against those that are worked out from all that a store holds. */
+/** Compares incrementally maintained digests with digests computed from the whole store. */
 class DigestsTest {
 
     private static final List<String> NODES = List.of("self", "b", "c", "d");

@@ -104,7 +104,7 @@ class PlacementTest {
         Set<String> all = ring.members().stream().map(RingMember::id).collect(Collectors.toCollection(TreeSet::new));
         Placement placement = new Placement(ring, 3);
         Set<String> cover = placement.cover(all, Set.of());
-        // With many points nearly any three members own some key, so hardly more than two can be left out.
+        // With many points, almost any three members own some key, so rarely more than two can be left out.
         assertThat(cover).hasSizeBetween(7, 18);
         for (int i = 0; i < 5_000; i++) {
             assertThat(placement.owners(RingTest.key(i))).containsAnyElementsOf(cover);

@@ -47,7 +47,7 @@ class RingTest {
             Collections.shuffle(members, new Random(seed));
             Ring ring = Ring.empty();
             for (RingMember member : members) {
-                // Others come and go in between.
+                // Other members join and leave in between.
                 ring = ring.with(member).with(member(100)).without("node-100");
             }
             assertThat(ring).isEqualTo(expected);
@@ -59,10 +59,10 @@ class RingTest {
         }
     }
 
-    /** FF-28: two nodes own points of equal hash. */
+    /** Two nodes own points with equal hashes. */
     @Test
     void pointsThatCoincideAreOrderedByIdAndOutliveEachOther() {
-        // The end of the second name is worked out backwards from the hash of the first: all their points coincide.
+        // The second name's suffix is derived from the first name's hash, so all their points coincide.
         RingMember first = new RingMember("node-one", Optional.empty(), RingMember.WEIGHT_DEFAULT);
         RingMember second = new RingMember("o064\u7107\u5a75\u625e\u5880", Optional.empty(), RingMember.WEIGHT_DEFAULT);
         Ring others = Ring.of(members(3));
@@ -108,7 +108,7 @@ class RingTest {
                 }
             }
             double share = after.share("node-" + count);
-            // Its own share of the ring, give or take the sample's error; that share is 1/n give or take 1/16.
+            // Its share of the ring, within sampling error. That share is 1/n, within 1/16.
             assertThat((double) moved / KEYS).isCloseTo(share, within(0.012));
             assertThat(share).isCloseTo(1.0 / (count + 1), within(0.25 / (count + 1)));
         }

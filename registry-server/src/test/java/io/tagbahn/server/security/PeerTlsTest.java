@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted connections between nodes, and what comes of others. */
+/** TLS between nodes, and the rejection of other connections. */
 final class PeerTlsTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -71,7 +71,7 @@ final class PeerTlsTest {
         }
     }
 
-    /** Answers whatever it is sent, and the caller's name in front. */
+    /** Starts a server that echoes each request, prefixed with the caller's name. */
     private RpcServer server(Optional<TlsProvider> tls) {
         RpcService service = RpcService.builder()
                 .method("exchange", Gossip.exchange_args::new, (arguments, call) -> {

@@ -13,19 +13,19 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Folders of keys for tests, each made once in a run: that takes a second for each certificate. */
+/** Key folders for tests. Each is created once per run, because a certificate takes a second. */
 public final class TestingKeys {
 
     private static final Map<String, Path> MADE = new ConcurrentHashMap<>();
 
     private TestingKeys() {}
 
-    /** A copy of the keys of a cluster, with certificates for the nodes a and b, and for every node. */
+    /** Copies a cluster's keys, with certificates for nodes a and b and one that is valid for every node. */
     public static KeyFolder of(String cluster, Path target) {
         return of("one", cluster, target);
     }
 
-    /** The same, or what there is already, of another authority and with other keys for each name. */
+    /** The same for a named authority, each with its own keys. Reuses the target if it exists. */
     public static KeyFolder of(String authority, String cluster, Path target) {
         try {
             if (Files.exists(target)) {

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
-/** A cluster of the node that is tested alone; its timer does nothing. */
+/** A single-node cluster whose scheduler does nothing. */
 final class LoneCluster {
 
     private static final ClusterConfig CONFIG = new ClusterConfig(

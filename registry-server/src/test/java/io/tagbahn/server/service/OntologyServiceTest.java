@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Changes of ontologies at a node whose thread for them is held up, while time goes by as the test says. */
+/** Ontology changes while the ontology thread is blocked, with a test-controlled clock. */
 class OntologyServiceTest {
 
     private static final Iri IRI = new Iri("http://example.org/o");

@@ -187,7 +187,7 @@ class RegistryServiceTest {
         kept = new CompletableFuture<>();
         CompletionStage<Void> set =
                 service.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, Optional.of("why"), CallContext.NONE);
-        get(service.heartbeat(List.of(), CallContext.NONE)); // whatever was queued before is done
+        get(service.heartbeat(List.of(), CallContext.NONE)); // all earlier queued work is done
         assertThat(set.toCompletableFuture()).isNotDone();
         assertThat(keptWords)
                 .singleElement()

@@ -3,10 +3,10 @@ package io.tagbahn.server.sim;
 
 import java.time.Duration;
 
-/** How well datagrams travel; delays differ from one to the next, so they overtake each other. */
+/** Loss, duplication and delay of datagrams. Delays vary, so datagrams are reordered. */
 public record LinkQuality(double loss, double duplicates, Duration delayMin, Duration delayMax) {
 
-    /** A network within one building. */
+    /** A local network. */
     public static final LinkQuality GOOD = new LinkQuality(0, 0, Duration.ofNanos(200_000), Duration.ofMillis(2));
 
     public LinkQuality withLoss(double share) {

@@ -10,10 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Prints what membership costs and how fast it is in simulated clusters.
- * Arguments: sizes, by default 3, 10, 100.
- */
+/** Prints the cost and speed of membership in simulated clusters. Arguments: cluster sizes (default 3, 10, 100). */
 public final class MembershipFigures {
 
     private MembershipFigures() {}
@@ -44,7 +41,7 @@ public final class MembershipFigures {
         cluster.time().run(Duration.ofSeconds(60));
         double packets = (cluster.network().datagrams() - datagrams) / 60.0 / size;
         double traffic = (cluster.network().bytes() + streamBytes(cluster) - bytes) / 60.0 / size;
-        // Told as they come: those of large clusters take minutes each.
+        // Print each result immediately: large clusters take minutes.
         out.printf(Locale.ROOT, "%7d  %6.2f  %9.1f  %7.0f", size, joinSeconds, packets, traffic);
         out.flush();
         int trials = size > 300 ? 10 : 100;
@@ -61,7 +58,7 @@ public final class MembershipFigures {
                 .sum();
     }
 
-    /** Seconds until all others hold a crashed member dead, each trial with another member, which then comes back. */
+    /** Seconds until all nodes declare a crashed member dead. Each trial crashes and restarts a different member. */
     private static String detection(SwimCluster cluster, int size, int trials, boolean withHost) {
         List<Double> seconds = new ArrayList<>();
         for (int trial = 0; trial < trials; trial++) {
@@ -88,7 +85,7 @@ public final class MembershipFigures {
                 seconds.get(trials - 1));
     }
 
-    /** Healthy members held dead by anyone, while thirty times one member sleeps for five seconds. */
+    /** Counts healthy members declared dead while one member pauses thirty times for five seconds. */
     private static long wronglyDead(SwimCluster cluster, int size) {
         long wrong = 0;
         for (int trial = 0; trial < (size > 300 ? 3 : 30); trial++) {

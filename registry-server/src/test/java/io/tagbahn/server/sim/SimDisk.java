@@ -4,13 +4,13 @@ package io.tagbahn.server.sim;
 import io.tagbahn.model.HostPort;
 import java.util.List;
 
-/** What a node keeps across restarts. */
+/** The state that a node persists across restarts. */
 public final class SimDisk {
 
     long incarnation;
     List<HostPort> peers = List.of();
 
-    /** Loses everything. */
+    /** Erases the disk. */
     public void wipe() {
         incarnation = 0;
         peers = List.of();

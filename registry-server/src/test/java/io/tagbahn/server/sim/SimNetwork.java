@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Carries datagrams and streams between processes, or doesn't. */
+/** A simulated network for datagrams and streams, with faults. */
 public final class SimNetwork {
 
-    /** What TCP waits before it sends a lost segment again. */
+    /** The TCP retransmission timeout. */
     private static final long RESEND_NANOS = 200_000_000L;
 
     private static final int RESENDS_MAX = 6;
@@ -39,7 +39,7 @@ public final class SimNetwork {
         quality = other;
     }
 
-    /** Nothing goes from one to the other any longer; the way back stays as it is. */
+    /** Drops traffic in one direction only. */
     public void cutOneWay(HostPort from, HostPort to) {
         cuts.add(new Link(from, to));
     }
@@ -49,18 +49,18 @@ public final class SimNetwork {
         cutOneWay(b, a);
     }
 
-    /** Parts an address from all that are not on the same side; everyone begins on side 0. */
+    /** Moves an address to one side of a partition. All addresses start on side 0. */
     public void side(HostPort address, int side) {
         sides.put(address, side);
     }
 
-    /** Mends all cuts and partitions. */
+    /** Removes all cuts and partitions. */
     public void heal() {
         cuts.clear();
         sides.clear();
     }
 
-    /** Nothing comes back from this address until a process listens there again. */
+    /** Drops all traffic to this address until a process listens there again. */
     void silence(HostPort address) {
         silent.add(address);
     }
@@ -74,7 +74,7 @@ public final class SimNetwork {
         listeners.remove(address, process);
     }
 
-    /** Whether what one sends reaches the other. */
+    /** Returns whether traffic from one address reaches the other. */
     public boolean passes(HostPort from, HostPort to) {
         return !cuts.contains(new Link(from, to)) && sides.getOrDefault(from, 0).equals(sides.getOrDefault(to, 0));
     }
@@ -102,7 +102,7 @@ public final class SimNetwork {
         }
     }
 
-    /** Sends a message on a stream; {@code refused} runs where nobody listens. What a cut swallows stays unanswered. */
+    /** Sends a stream message. {@code refused} runs if nothing is listening; a cut link gives no response. */
     void stream(HostPort from, HostPort to, Consumer<SimProcess> arrived, Runnable refused) {
         long delay = delayNanos();
         for (int resends = 0; random.nextDouble() < quality.loss(); resends++) {

@@ -17,13 +17,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** One run of a node: a membership machine, its clock, its sockets, its disk. */
+/** One run of a node: a membership state machine with its clock, sockets and disk. */
 public final class SimProcess {
 
-    /** What a socket holds for a process that doesn't read. */
+    /** The socket backlog of a paused process. */
     private static final int BACKLOG_MAX = 400;
 
-    /** A change of one member as one process saw it. */
+    /** A member state change, as observed by one process. */
     public record Seen(long atNanos, String observer, String subject, MemberState state, boolean restarted) {}
 
     private final SwimCluster cluster;
@@ -47,7 +47,7 @@ public final class SimProcess {
         this.node = node;
         this.disk = disk;
         SplittableRandom random = new SplittableRandom(seed);
-        // Clocks begin anywhere, also where they soon overflow.
+        // Clocks start at arbitrary values, including just before overflow.
         this.clockOffsetNanos = switch (random.nextInt(4)) {
             case 0 -> Long.MAX_VALUE - time.nowNanos() - random.nextLong(20_000_000_000L);
             case 1 -> -random.nextLong(1L << 60);
@@ -57,7 +57,7 @@ public final class SimProcess {
         network.listen(node.gossip(), this);
     }
 
-    /** Has something told of each effect that tells of members or of this node itself. */
+    /** Sets a listener for effects about members or this node. */
     public void watch(Consumer<Effect> newWatcher) {
         watcher = newWatcher;
     }
@@ -86,35 +86,35 @@ public final class SimProcess {
         return running;
     }
 
-    /** Effects that tell of this node itself: joined, left, identity taken. */
+    /** Effects about this node: joined, left, duplicate id. */
     public List<Effect> notable() {
         return notable;
     }
 
-    /** What this process thinks of a member. */
+    /** This process's view of a member's state. */
     public MemberState thinksOf(String id) {
         return machine.member(id).map(view -> view.state()).orElse(MemberState.LEFT);
     }
 
-    /** Ends without a word, as by kill -9. */
+    /** Stops abruptly, as with kill -9. */
     public void crash() {
         running = false;
         network.close(node.gossip(), this);
         backlog.clear();
     }
 
-    /** Ends together with its host: nobody answers for it, not even to refuse. */
+    /** Stops together with its host, so connections are not even refused. */
     public void vanish() {
         network.silence(node.gossip());
         crash();
     }
 
-    /** Leaves in order; the process ends when the news is spread. */
+    /** Leaves gracefully. The process ends once the leave has been gossiped. */
     public void leave() {
         run(() -> carryOut(machine.leaveCluster(clock())));
     }
 
-    /** Stops for a while, as by SIGSTOP; what arrives meanwhile waits, as far as the sockets hold it. */
+    /** Pauses, as with SIGSTOP. Incoming messages queue up to the socket backlog. */
     public void pause(Duration length) {
         if (running && !paused) {
             paused = true;
@@ -130,7 +130,7 @@ public final class SimProcess {
         tick();
     }
 
-    /** Moves the monotonic clock ahead, as a host does that slept. */
+    /** Advances the monotonic clock, as after a host suspend. */
     public void stepClock(Duration ahead) {
         clockOffsetNanos += ahead.toNanos();
         run(this::tick);
@@ -144,7 +144,7 @@ public final class SimProcess {
         run(() -> carryOut(machine.announce(metadata, clock())));
     }
 
-    /** Does it now, or when the process goes on; not at all where it has ended or what waits is too much. */
+    /** Runs the work now, or on resume. Drops it if the process has ended or the backlog is full. */
     public void run(Runnable work) {
         if (!running) {
             return;

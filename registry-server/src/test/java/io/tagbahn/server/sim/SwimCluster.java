@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Nodes that find each other in a simulated network. */
+/** Gossiping nodes in a simulated network. */
 public final class SwimCluster {
 
     private final long seed;
@@ -37,7 +37,7 @@ public final class SwimCluster {
         this.network = new SimNetwork(time, random.split());
     }
 
-    /** For messages of failures: with it the run can be had again. */
+    /** The seed, for failure messages, so that a run can be reproduced. */
     public String seedText() {
         return "seed " + seed;
     }
@@ -90,7 +90,7 @@ public final class SwimCluster {
         return process;
     }
 
-    /** Starts nodes 0 to {@code count - 1} at once, all with node 0 as their seed, and waits until all know all. */
+    /** Starts nodes 0 to {@code count - 1} at once, with node 0 as the seed, and waits for convergence. */
     public static SwimCluster converged(long seed, int count) {
         SwimCluster cluster = new SwimCluster(seed);
         for (int i = 0; i < count; i++) {
@@ -99,7 +99,7 @@ public final class SwimCluster {
         if (!cluster.time.runUntil(cluster::allAgree, Duration.ofSeconds(60))) {
             throw new AssertionError(cluster.seedText() + ": " + count + " members did not converge in 60 s");
         }
-        // What was said while they met has died down.
+        // Let the join gossip die down.
         cluster.time.run(Duration.ofSeconds(5));
         cluster.seen.clear();
         return cluster;
@@ -123,7 +123,7 @@ public final class SwimCluster {
         return processes.stream().filter(SimProcess::running).toList();
     }
 
-    /** Whether each running node holds exactly the running nodes for alive. */
+    /** Returns whether each running node sees exactly the running nodes as alive. */
     public boolean allAgree() {
         List<SimProcess> running = running();
         for (SimProcess observer : running) {
@@ -141,14 +141,14 @@ public final class SwimCluster {
         return true;
     }
 
-    /** Whether each other running node holds the member in this state. */
+    /** Returns whether every other running node sees the member in this state. */
     public boolean allThink(String id, MemberState state) {
         return running().stream()
                 .filter(observer -> !observer.id().equals(id))
                 .allMatch(observer -> observer.thinksOf(id) == state);
     }
 
-    /** All changes that were seen since the last {@link #forgetSeen}, in the order of time. */
+    /** The changes observed since the last {@link #forgetSeen}, in time order. */
     public List<SimProcess.Seen> seen() {
         return seen;
     }

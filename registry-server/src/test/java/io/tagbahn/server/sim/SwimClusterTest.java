@@ -71,7 +71,7 @@ class SwimClusterTest {
         assertThat(bytes.get(0)).isEqualTo(bytes.get(1));
     }
 
-    /** Of a process that was killed, its host tells; of a host that vanished, nothing does. */
+    /** The host of a killed process refuses connections; a vanished host is silent. */
     @ParameterizedTest
     @CsvSource({"3, false, 4", "5, false, 4", "20, false, 4", "100, false, 6", "5, true, 7", "20, true, 7"})
     void crashIsSeenByAllWithinItsBound(int size, boolean withHost, int seconds) {
@@ -116,7 +116,6 @@ class SwimClusterTest {
         }
     }
 
-    /** FF-33: a node that is frozen in bursts blames no healthy one. */
     @ParameterizedTest
     @MethodSource("seeds")
     void memberFrozenInBurstsBuriesNoHealthyOne(long seed) {
@@ -132,7 +131,7 @@ class SwimClusterTest {
         assertAgreementWithin(cluster, Duration.ofSeconds(3));
     }
 
-    /** Runs for 1 to 40 ms, then waits for 50 to 600 ms for its turn, again and again. */
+    /** Repeatedly runs the process for 1 to 40 ms and pauses it for 50 to 600 ms. */
     private static void starve(SwimCluster cluster, SimProcess process, long untilNanos) {
         if (cluster.time().nowNanos() < untilNanos) {
             Duration waits = Duration.ofMillis(50 + cluster.random().nextInt(550));
@@ -240,7 +239,7 @@ class SwimClusterTest {
         cluster.network().cut(SwimCluster.address(0), SwimCluster.address(2));
         cluster.time().run(Duration.ofMinutes(2));
         assertThat(cluster.deaths()).as(cluster.seedText()).isEmpty();
-        // What one of the two says reaches the other by way of the third.
+        // Gossip between the two passes through the third.
         cluster.node(0).announce(Map.of("said", "something"));
         assertThat(cluster.time()
                         .runUntil(
@@ -256,7 +255,7 @@ class SwimClusterTest {
                 .isTrue();
     }
 
-    /** FF-02: a node changes what it says of itself, and leaves. */
+    /** A node changes its metadata and then leaves. */
     @ParameterizedTest
     @MethodSource("seeds")
     void nodeThatLeavesAfterAChangeIsDroppedByItsIdAndNotProbedAgain(long seed) {
@@ -282,7 +281,7 @@ class SwimClusterTest {
                 .doesNotContain(MemberState.SUSPECT, MemberState.DEAD);
     }
 
-    /** FF-05: 60 nodes of one run each pass through a cluster of three, one of which sleeps half of the time. */
+    /** 60 short-lived nodes pass through a cluster of three, one of which is paused half of the time. */
     @Test
     void deadMembersAreForgottenAndNoStragglerRevivesThem() {
         SwimConfig usual = SwimConfig.defaults("simulated");
@@ -314,7 +313,7 @@ class SwimClusterTest {
         }
         cluster.node(2).pause(Duration.ofSeconds(90));
         cluster.time().run(Duration.ofSeconds(90));
-        // Whom the others forgot the straggler still held for alive when it fell asleep.
+        // When it paused, the straggler still saw as alive members that the others have since forgotten.
         cluster.time().run(Duration.ofSeconds(90));
         for (int i = 0; i < 3; i++) {
             assertThat(cluster.node(i).machine().members())
@@ -329,7 +328,7 @@ class SwimClusterTest {
         assertThat(cluster.network().bytes() - before).as("bytes in 30 s").isLessThan(3 * 30 * 1_000L);
     }
 
-    /** FF-14: the others hold it dead at a higher incarnation than it begins with. */
+    /** The others declared it dead at a higher incarnation than it restarts with. */
     @ParameterizedTest
     @MethodSource("seeds")
     void restartWithALowIncarnationIsTakenBack(long seed) {
@@ -389,7 +388,7 @@ class SwimClusterTest {
                 .isEqualTo(SwimCluster.address(77));
     }
 
-    /** What belongs to a cluster of two that were both away answers for it, and knows nothing. */
+    /** Two nodes that restart together can reach each other, but neither has the cluster's state. */
     @ParameterizedTest
     @MethodSource("seeds")
     void thoseThatComeBackTogetherDoNotTakeEachOtherForTheCluster(long seed) {
@@ -439,7 +438,7 @@ class SwimClusterTest {
         assertThat(first.machine().joined() || second.machine().joined())
                 .as(cluster.seedText())
                 .isFalse();
-        // Each wait for an answer that doesn't come takes five seconds, two at once, of four that were there.
+        // Each timeout takes five seconds, and two of the four known members are tried at once.
         assertAgreementWithin(cluster, Duration.ofSeconds(12));
         assertThat(first.machine().joined() && second.machine().joined())
                 .as(cluster.seedText())
@@ -457,7 +456,7 @@ class SwimClusterTest {
         assertAgreementWithin(cluster, Duration.ofSeconds(3));
     }
 
-    /** FF-23: the first to hold an id keeps it; the second is told, and joins when the first is gone. */
+    /** The first holder keeps the id. The second is rejected, and joins once the first is gone. */
     @ParameterizedTest
     @MethodSource("seeds")
     void anIdHeldByALiveMemberIsRefused(long seed) {
@@ -489,7 +488,7 @@ class SwimClusterTest {
         }
     }
 
-    /** An id taken over in one half while the other half still had its holder: one of the two steps down. */
+    /** An id is reused in one half of a partition while its holder lives in the other. One of the two steps down. */
     @ParameterizedTest
     @MethodSource("seeds")
     void whenHalvesWithOneIdMeetOneHolderStepsDown(long seed) {
@@ -517,7 +516,7 @@ class SwimClusterTest {
         return first.machine().joined() != second.machine().joined();
     }
 
-    /** Anything may happen for a while; when it ends, those that live agree. */
+    /** After a period of random faults, all live nodes agree. */
     @ParameterizedTest
     @MethodSource("seeds")
     void afterAnyFaultsAllThatLiveAgree(long seed) {

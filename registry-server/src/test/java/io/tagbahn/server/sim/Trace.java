@@ -38,7 +38,7 @@ final class Trace {
         this.name = name;
     }
 
-    /** Runs all steps; an {@link AssertionError} names the line that did not hold. */
+    /** Runs all steps. An {@link AssertionError} names the line that failed. */
     void run(List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).replaceAll("#.*", "").trim();

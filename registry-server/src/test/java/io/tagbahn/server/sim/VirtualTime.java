@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
-/** The time of a simulation, and what is to happen in it; equal times keep the order in which they were asked for. */
+/** A simulated clock and event queue. Events with equal times run in the order they were scheduled. */
 public final class VirtualTime {
 
     private record Event(long atNanos, long order, Runnable action) {}
@@ -28,12 +28,12 @@ public final class VirtualTime {
         at(nowNanos + delay.toNanos(), action);
     }
 
-    /** Lets this much time pass. */
+    /** Advances time. */
     public void run(Duration time) {
         runUntil(() -> false, time);
     }
 
-    /** Lets time pass until the condition holds, looked at every 10 ms; false where it did not within the limit. */
+    /** Advances time until the condition holds, checking every 10 ms. Returns false on timeout. */
     public boolean runUntil(BooleanSupplier condition, Duration limit) {
         long endNanos = nowNanos + limit.toNanos();
         long lookNanos = nowNanos;

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random operations in random order, each answer and everything readable compared with {@link StoreModel}. */
+/** Runs random operations and compares every result and all readable state with {@link StoreModel}. */
 class RegistrationStoreSimulationTest {
 
     private static final int STEPS = 2_000;
@@ -59,7 +59,7 @@ class RegistrationStoreSimulationTest {
             Duration.ofDays(1));
 
     private SplittableRandom random = new SplittableRandom();
-    private long nanos = Long.MAX_VALUE - 1_000_000_000; // the ticker wraps round on the way
+    private long nanos = Long.MAX_VALUE - 1_000_000_000; // the ticker overflows during the test
     private long millis = 1_700_000_000_000L;
 
     @ParameterizedTest(name = "seed {0}")

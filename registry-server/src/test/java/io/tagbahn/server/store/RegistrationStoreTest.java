@@ -252,7 +252,7 @@ class RegistrationStoreTest {
     void operatorsWordIsForgottenSomeTimeAfterTheInstanceWasLastSeen() {
         store.register(request("i", "s"), START);
         store.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, "", START);
-        store.tick(at(Duration.ofDays(8))); // the lease ends only now: the instance was there until here
+        store.tick(at(Duration.ofDays(8))); // the lease expires only now, so the instance existed until this point
         store.tick(at(Duration.ofDays(15)));
         assertThat(store.operatorStatuses()).hasSize(1);
 

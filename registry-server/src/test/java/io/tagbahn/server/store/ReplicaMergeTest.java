@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What other nodes say of an instance, in any order and more than once. */
+/** Merges copies from other nodes, in any order and with duplicates. */
 class ReplicaMergeTest {
 
     private static final Now NOW = new Now(0, 1_700_000_000_000L);
@@ -192,7 +192,7 @@ class ReplicaMergeTest {
         assertThat(copy(store).entries()).containsExactly("s", "urn:a", "urn:b", "urn:c");
     }
 
-    /** A node of a version without checks hands on what it holds of an instance: all but the check. */
+    /** A node of a version without health checks forwards the instance without its check. */
     @Test
     void ofOneGenerationTheFormWithACheckStandsOverThatWithout() {
         for (int port = 1; port <= 20; port++) {
@@ -211,7 +211,7 @@ class ReplicaMergeTest {
         }
     }
 
-    /** Ports differ only between generations, as where one caller registers; or at will, as where two do. */
+    /** Ports differ only between generations (one registering caller) or arbitrarily (two callers). */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void orderAndRepetitionOfCopiesDoNotMatter(long seed) {

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The store again, as plainly as it can be said: every answer is worked out from one map of registrations. */
+/** A naive model of the store: every result is computed from one map of registrations. */
 final class StoreModel {
 
     private static final class Entry {
@@ -150,7 +150,7 @@ final class StoreModel {
         return ended.size();
     }
 
-    /** Instances under an entry that may be handed out. */
+    /** The discoverable instances under an entry. */
     Set<Instance> peers(String name) {
         Set<Instance> peers = new HashSet<>();
         registered.forEach((id, entry) -> {
@@ -162,7 +162,7 @@ final class StoreModel {
         return peers;
     }
 
-    /** All entries, sorted by the bytes themselves. */
+    /** All entries, in byte order. */
     List<String> names() {
         Set<String> names = new TreeSet<>((a, b) ->
                 Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8)));

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Readers on threads of their own, while one writer changes the store under them. */
+/** Concurrent readers while one writer changes the store. */
 class StoreReadersTest {
 
     private static final int LASTING = 3_000;
@@ -115,7 +115,7 @@ class StoreReadersTest {
         for (int i = 0; i < 200; i++) {
             tags.add("t" + i);
         }
-        // The reader is told which generation (here: port) has been answered to, and must not see an older one.
+        // The reader knows the last acknowledged generation (here, the port) and must not see an older one.
         AtomicInteger answered = new AtomicInteger(1);
         register("i", 1, tags);
         ExecutorService reader = Executors.newSingleThreadExecutor();

@@ -70,7 +70,7 @@ class TombstonesTest {
         Tombstones tombstones = new Tombstones(1_000, 100_000_000);
         Map<InstanceId, Tombstone> expected = new HashMap<>();
         for (int i = 0; i < 3_000; i++) {
-            // Longer and shorter ids, some of them twice: the ring goes round, and so do the bytes of the ids.
+            // Ids of varying length, some repeated, so that both the ring buffer and the id bytes wrap around.
             InstanceId id = new InstanceId("x".repeat(1 + i % 100) + i % 2_500);
             tombstones.put(id, i + 1, i % 3 == 0, Long.MAX_VALUE, i);
             expected.put(id, new Tombstone(id, i + 1, i % 3 == 0, 99));

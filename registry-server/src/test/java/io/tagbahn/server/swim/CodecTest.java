@@ -64,7 +64,7 @@ class CodecTest {
         return out.bytes();
     }
 
-    /** A packet of all messages, and all messages on streams. */
+    /** A packet with every datagram message, and every stream message. */
     static List<byte[]> samples() {
         List<byte[]> samples = new ArrayList<>(List.of(packet(MESSAGES)));
         STREAM_MESSAGES.forEach(message -> samples.add(StreamCodec.encode(message)));

@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * What members of version 1 of the protocol say to each other, as bytes: a change by which this fails is one after which two
- * builds can't work in one cluster.
+ * Pins the bytes of gossip messages in protocol version 1. A change that fails this test prevents old and new builds
+ * from sharing a cluster.
  */
 class FrozenGossipTest {
 
@@ -27,7 +27,7 @@ class FrozenGossipTest {
         }
     }
 
-    /** Each is understood as it was meant, and said as it was. New kinds of messages are lines to add at the end. */
+    /** Each message must decode and encode as before. Append a line for each new kind of message. */
     @Test
     void messagesOfMembersAreWhatTheyWere() throws IOException {
         assertThat(CodecTest.samples().stream().map(HexFormat.of()::formatHex).toList())

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One machine, told by hand what others say. */
+/** Drives one state machine with scripted messages. */
 class SwimMachineTest {
 
     private static final String CLUSTER = "c";
@@ -74,7 +74,7 @@ class SwimMachineTest {
         return machine.member(id).orElseThrow().state();
     }
 
-    /** Ticks whenever it is due; others stay silent but for what {@code answering} says. */
+    /** Ticks whenever due. Only the members in {@code answering} respond. */
     private List<Effect> passTime(long millis, String... answering) {
         List<Effect> effects = new ArrayList<>();
         long end = now + millis * MILLI;
@@ -99,7 +99,7 @@ class SwimMachineTest {
         List<Effect> effects = new ArrayList<>(hear("a", new Claim.Dead("b", 3, "a")));
         assertThat(stateOf("b")).isEqualTo(MemberState.SUSPECT);
         effects.addAll(passTime(1_000, "a", "b", "d"));
-        // The suspect is told, and refutes.
+        // The suspect is notified and refutes.
         assertThat(sentTo("b", effects)).anyMatch(message -> message instanceof Claim.Suspect);
         hear("b", new Claim.Alive(node("b"), 4));
         assertThat(stateOf("b")).isEqualTo(MemberState.ALIVE);
@@ -141,7 +141,7 @@ class SwimMachineTest {
         assertThat(stateOf("self")).isEqualTo(MemberState.ALIVE);
     }
 
-    /** The streams on which a member is asked whether it has held this node dead. */
+    /** The streams that ask a member whether it declared this node dead. */
     private static List<Long> askedOfDeath(String id, List<Effect> effects) {
         List<Long> streams = new ArrayList<>();
         for (Effect effect : effects) {
@@ -170,7 +170,7 @@ class SwimMachineTest {
         assertThat(answerOfDeath(fromA, OptionalLong.empty())).doesNotContain(new Effect.TakenForDead());
         assertThat(answerOfDeath(fromB, OptionalLong.of(5))).contains(new Effect.TakenForDead());
         assertThat(answerOfDeath(fromB, OptionalLong.of(5))).doesNotContain(new Effect.TakenForDead());
-        // Told once: what others say of the same is no news.
+        // Reported once: other members' claims of the same death are ignored.
         hear("d", new Claim.Dead("self", 5, "a"));
         assertThat(askedOfDeath("a", passTime(2_000, "a", "b", "d"))).isEmpty();
     }
@@ -269,7 +269,7 @@ class SwimMachineTest {
         assertThat(sentTo("b", effects)).contains(new Claim.Dead("b", 9, "self"));
         hear("b", new Claim.Alive(node("b"), 10));
         assertThat(stateOf("b")).isEqualTo(MemberState.ALIVE);
-        // Of others' old gossip no notice is taken.
+        // Stale gossip from other members is ignored.
         assertThat(sentTo("a", hear("a", new Claim.Alive(node("b"), 1))))
                 .doesNotHaveAnyElementsOfTypes(Claim.Dead.class);
     }

@@ -3,22 +3,22 @@ package io.tagbahn.server.swim;
 
 import java.io.ByteArrayOutputStream;
 
-/** Datagrams of membership, right in form. */
+/** Builds well-formed gossip datagrams. */
 public final class TestingPackets {
 
     private TestingPackets() {}
 
-    /** That a member has died, said by another. */
+    /** A claim by one member that another is dead. */
     public static byte[] death(String cluster, String accuser, String subject, long incarnation) {
         return packet(cluster, accuser, new Claim.Dead(subject, incarnation, accuser));
     }
 
-    /** That a member has left. */
+    /** A claim that a member has left. */
     public static byte[] left(String cluster, String subject, long incarnation) {
         return packet(cluster, subject, new Claim.Left(subject, incarnation));
     }
 
-    /** The question whether a member is there. */
+    /** A ping. */
     public static byte[] ping(String cluster, String sender, String target) {
         return packet(cluster, sender, new Message.Ping(1, target));
     }

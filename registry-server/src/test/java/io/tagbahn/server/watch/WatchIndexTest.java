@@ -79,12 +79,12 @@ class WatchIndexTest {
         assertThat(index.concerned(List.of("books", NS + "Book"))).containsExactly(works);
         assertThat(index.concerned(List.of("<" + NS + "Work> <" + NS + "genre> \"horror\"")))
                 .containsExactly(horror);
-        // It is about works, and no work.
+        // The tag refers to a work but is not one.
         assertThat(index.concerned(List.of("<urn:x:a> <urn:x:b> <" + NS + "Book>")))
                 .isEmpty();
     }
 
-    /** What is filed under one term must be found by every tag that matches, whatever the axioms. */
+    /** For any axioms, every matching tag must find a watch that is indexed under one term. */
     @Test
     void concernedAreExactlyThoseThatSomeChangedTagMatches() {
         long seed = 25;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("new-jdk")
 class BufferProtocolTest {
 
-    /** Version, name and sequence id of the messages here, in the longer protocol. */
+    /** The size of the version, name and sequence id of these messages in the longer protocol. */
     private static final int HEAD_BYTES_MAX = 18;
 
     private static final MessageLimits LIMITS = RpcLimits.defaults().message();

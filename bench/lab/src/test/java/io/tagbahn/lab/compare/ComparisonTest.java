@@ -37,12 +37,12 @@ final class ComparisonTest {
 
     @Test
     void rankSumsAreAsProbableAsTablesSay() {
-        // Two of the C(10, 5) = 252 ways to choose five ranks are as far out as these.
+        // Two of the C(10, 5) = 252 ways to choose five ranks are this extreme.
         double[] low = {1, 2, 3, 4, 5};
         double[] high = {6, 7, 8, 9, 10};
         assertThat(RankSum.twoSided(low, high)).isCloseTo(2.0 / 252, within(1e-12));
         assertThat(RankSum.twoSided(high, low)).isCloseTo(2.0 / 252, within(1e-12));
-        // U = 4 of 4 and 5: 0.190 in tables of the exact distribution.
+        // U = 4 for samples of 4 and 5: p = 0.190 in tables of the exact distribution.
         assertThat(RankSum.twoSided(new double[] {1, 2, 4, 7}, new double[] {3, 5, 6, 8, 9}))
                 .isCloseTo(0.1905, within(5e-4));
     }

@@ -7,7 +7,7 @@ import io.tagbahn.model.HeartbeatResult;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** That the benchmarks do the work that they time. */
+/** Checks that the benchmarks do the work they time. */
 final class MicroTest {
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ExampleTest {
 
-    /** A call that fails ends it. */
+    /** Any failed call ends the example. */
     @Test
     void theExampleRunsToItsEndAndLeavesNothingBehind(@TempDir Path folder) throws Exception {
         try (RegistryCluster cluster = RegistryCluster.start(folder, 1);

@@ -34,7 +34,7 @@ class ExampleTest {
                 RegistryClient registry = RegistryClient.connect(cluster.addresses())) {
             BookShop old = BookShop.open(registry, "old", drain);
             try (Reader reader = new Reader(registry, CallTarget.named("bookshop"))) {
-                // The first one may run out of time: it loads what it takes to call at all.
+                // The first call may time out while classes load.
                 await().atMost(PATIENCE).ignoreExceptions().until(() -> reader.read("x"), "old sells x"::equals);
                 try (SteadyCalls calls = new SteadyCalls(() -> reader.read("x"));
                         BookShop next = BookShop.open(registry, "next", drain)) {

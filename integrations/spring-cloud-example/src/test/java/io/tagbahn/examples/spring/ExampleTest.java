@@ -11,12 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ExampleTest {
 
-    /** The node in this process brings a part of OpenTelemetry, which Boot would take for the application's. */
+    /** The in-process node adds part of OpenTelemetry, which Spring Boot would mistake for the application's. */
     private static final String WITHOUT_TELEMETRY = "--spring.autoconfigure.exclude="
             + "org.springframework.boot.actuate.autoconfigure.logging.OpenTelemetryLoggingAutoConfiguration,"
             + "org.springframework.boot.actuate.autoconfigure.opentelemetry.OpenTelemetryAutoConfiguration";
 
-    /** A call that fails ends it. */
+    /** Any failed call ends the example. */
     @Test
     void theExampleRunsToItsEndAndLeavesNothingBehind(@TempDir Path folder) throws Exception {
         try (RegistryCluster cluster = RegistryCluster.start(folder, 1);

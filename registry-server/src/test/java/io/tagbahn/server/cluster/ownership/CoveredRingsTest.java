@@ -48,7 +48,7 @@ class CoveredRingsTest {
         assertThat(whole.rings()).containsExactlyInAnyOrder(one.currentRing(), two.currentRing());
     }
 
-    /** Who has joined since tells nobody what it would own by the ring from before. */
+    /** A node that joined later does not report what it would own under the older ring. */
     @Test
     void ringFromBeforeTheLastJoinSaysNothingOfOneWithoutThoseThatCameBetween() {
         ClusterView one = view(List.of(), "a");
@@ -78,7 +78,7 @@ class CoveredRingsTest {
         assertThat(whole.afterTransfer(two).rings()).contains(two.currentRing());
     }
 
-    /** It was given nothing for the small ring, of which it was no member. */
+    /** It received no data for the small ring, because it was not a member of it. */
     @Test
     void nodeThatHasJoinedHoldsNothingMoreWholeWhenAnotherGoes() {
         ClusterView alone = ClusterView.of("a", List.of(member("b")), REPLICAS, List.of(), List.of());

@@ -27,11 +27,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node that has no room for what it should hold says so to those who ask it. */
+/** A node that lacks capacity for data it owns reports its responses as incomplete. */
 class DroppedCopiesTest {
 
     private static final int INSTANCES = 30;
-    /** Two comparisons by the homes of each rank, each an interval and a half at most. */
+    /** Two anti-entropy rounds for each home rank, each at most 1.5 intervals long. */
     private static final Duration COMPARED = Duration.ofSeconds(45);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);

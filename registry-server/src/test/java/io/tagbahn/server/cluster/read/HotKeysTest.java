@@ -19,7 +19,7 @@ final class HotKeysTest {
     private final HotKeys hot = new HotKeys(HOT_PER_SECOND);
     private long nowNanos = 5;
 
-    /** Asks for entries in turn, so many times a second, for some seconds. */
+    /** Looks up the entries in turn, at the given rate, for the given time. */
     private void ask(int perSecond, int seconds, String... entries) {
         for (int i = 0; i < perSecond * seconds; i++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -63,7 +63,7 @@ final class HotKeysTest {
         int rate = 40 * HOT_PER_SECOND;
         for (int i = 0; i < 3 * rate; i++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1) / rate;
-            // Not in step with the sample.
+            // A period that does not align with the sampling.
             hot.isHot(i % 7 == 0 ? "a" : "other-" + i % others, nowNanos);
         }
         assertThat(hot.isHot("a", nowNanos)).isTrue();
@@ -73,7 +73,7 @@ final class HotKeysTest {
     @Test
     void itTakesACounterFromThoseThatAreAskedForSeldom() {
         hot.isHot("first", nowNanos);
-        // Within one second: all counters are taken by others before it is asked for at all.
+        // Within one second, other entries take all counters before this one is first looked up.
         for (int i = 0; i < HotKeys.COUNTERS_MAX * HotKeys.SAMPLED; i++) {
             hot.isHot("other-" + i / HotKeys.SAMPLED, nowNanos);
         }
@@ -106,7 +106,7 @@ final class HotKeysTest {
                 .allSatisfy((node, answers) -> assertThat(answers).isGreaterThan(5_500));
     }
 
-    /** In ten seconds. */
+    /** Counts responses per node over ten seconds. */
     private static Map<String, Integer> answersByNode(SimulatedCluster cluster, Cluster asking, int perSecond) {
         Map<String, Integer> answers = new HashMap<>();
         for (int i = 0; i < 10 * perSecond; i++) {

@@ -23,12 +23,12 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Pages of copies: whatever they hold, and whomever they are for, each is worked out in a moment. */
+/** The work per page of copies is bounded, whatever the data and the recipient. */
 class CopyPagesTest {
 
     private static final int INSTANCES = 1_000;
     private static final int TAGS = 200;
-    /** What one page may look at, and what is looked at last may go past it. */
+    /** The scan limit per page, plus the overshoot of the last item. */
     private static final int LOOKS_MAX = 10_000 + TAGS + 2;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
@@ -69,7 +69,7 @@ class CopyPagesTest {
                 .join();
     }
 
-    /** How many instances lie between two places. */
+    /** The number of instances between two cursors. */
     private int between(ScanCursor from, Optional<ScanCursor> to) {
         SimulatedNode node = cluster.node("n0");
         int count = 0;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When heartbeats wait for each other, and for how long. */
+/** When heartbeats are batched, and how long they wait. */
 class HeartbeatBatcherTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -52,7 +52,7 @@ class HeartbeatBatcherTest {
                 leases.stream().filter(lease -> lease.generation() % 2 == 1).toList(), List.of());
     }
 
-    /** Its wait is noted where it gets the answer that is its own. */
+    /** Records the heartbeat's wait if it gets its own response. */
     private void beat(int number, Duration deadline, Runnable then) {
         long begunNanos = time.nowNanos();
         List<LeaseRef> leases = List.of(new LeaseRef(new InstanceId("i" + number), number));

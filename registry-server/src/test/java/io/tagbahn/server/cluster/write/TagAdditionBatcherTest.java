@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Parts of a list of tags that come side by side. */
+/** Concurrent additions to one list of tags. */
 class TagAdditionBatcherTest {
 
     private static final Instance BOOKS = Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.1:80"));

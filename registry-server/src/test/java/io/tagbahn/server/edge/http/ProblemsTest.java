@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class ProblemsTest {
 
-    /** An error, and what it is told as. */
+    /** An error and its expected HTTP response. */
     record Told(RegistryException error, int status, String type, String retryAfter) {}
 
     static List<Told> all() {

@@ -62,7 +62,7 @@ final class SharedEventsTest {
         }
     }
 
-    // Two who ask in other words, or may read other things, have one token and are not told the same.
+    // Two subscribers with different queries or permissions can share a token but get different events.
     @Test
     void ofOneTokenEachIsToldItsOwn() {
         assertThat(text(send("w1", "a"))).endsWith("data: \"a\"\n\n");

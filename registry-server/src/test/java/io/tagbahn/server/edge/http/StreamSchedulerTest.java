@@ -32,7 +32,7 @@ final class StreamSchedulerTest {
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
-    /** A clock that stands still: a turn ends with its pieces, not with its time. */
+    /** A frozen clock, so a turn ends by its piece count and not by time. */
     private final StreamScheduler turns = new StreamScheduler(loop, () -> 1, failures::add);
 
     @AfterEach

@@ -39,7 +39,7 @@ class MetricsResourceTest {
         return StandardCharsets.UTF_8.decode(response.body()).toString();
     }
 
-    /** FF-35: what is to show that others are stuck doesn't wait for them. */
+    /** Metrics must reveal stuck components, so a scrape must not wait for them. */
     @Test
     void answersThoughOthersNeverTellTheirNumbers() throws Exception {
         metrics.gauge("tagbahn_tests", "Something.", () -> 7);
@@ -70,7 +70,7 @@ class MetricsResourceTest {
         });
         try (MetricsResource slow = resource(context -> {}, () -> CompletableFuture.completedFuture(true))) {
             List<CompletableFuture<WebResponse>> answers = new ArrayList<>();
-            for (int i = 0; i < 17; i++) { // one that is written, and those that may wait
+            for (int i = 0; i < 17; i++) { // one scrape in progress, plus those that may queue
                 answers.add(slow.handle(REQUEST).toCompletableFuture());
             }
             assertThatThrownBy(() -> slow.handle(REQUEST).toCompletableFuture().join())

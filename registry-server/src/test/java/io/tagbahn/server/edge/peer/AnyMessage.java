@@ -34,7 +34,7 @@ import org.apache.thrift.transport.TMemoryBuffer;
 import org.apache.thrift.transport.TMemoryInputTransport;
 import org.jspecify.annotations.Nullable;
 
-/** Messages in the compact protocol, filled by rule, and read without knowing what they are. */
+/** Generates compact-protocol messages and reads them without a schema. */
 final class AnyMessage {
 
     /** A field that no message has. */
@@ -45,10 +45,10 @@ final class AnyMessage {
     /** One value with its type. */
     record Value(byte type, Object value) {}
 
-    /** Fields of a struct, by number. */
+    /** The fields of a struct, by id. */
     record Fields(Map<Short, Value> byId) {}
 
-    /** A message of this class with every field set, to values that follow from the numbers of fields. */
+    /** Creates a message with every field set to a value derived from its id. */
     static TBase<?, ?> filled(Class<?> type, int variant) {
         TBase<?, ?> message = newInstance(type);
         fill(message, variant);
@@ -123,7 +123,7 @@ final class AnyMessage {
         return message;
     }
 
-    /** What stands in the bytes. */
+    /** Decodes the fields in the bytes. */
     static Fields fields(byte[] bytes) throws TException {
         return struct(new TCompactProtocol(new TMemoryInputTransport(bytes)));
     }
@@ -183,7 +183,7 @@ final class AnyMessage {
         return elements;
     }
 
-    /** Whether one says all that the other does, and perhaps more. */
+    /** Returns whether {@code all} contains everything in {@code part}. */
     static boolean says(@Nullable Object all, Object part) {
         if (part instanceof Fields fields) {
             return all instanceof Fields more
@@ -205,7 +205,7 @@ final class AnyMessage {
         return part.equals(all);
     }
 
-    /** The same bytes with fields that nobody knows, in every struct of more than one. */
+    /** Adds unknown fields to every struct that has more than one field. */
     static byte[] withLaterFields(byte[] bytes) throws TException {
         TMemoryBuffer out = new TMemoryBuffer(256);
         write(new TCompactProtocol(out), fields(bytes));
@@ -219,7 +219,7 @@ final class AnyMessage {
             write(out, field.getValue());
             out.writeFieldEnd();
         }
-        if (fields.byId().size() != 1) { // it may be a union, which has no room for another field
+        if (fields.byId().size() != 1) { // a struct with one field may be a union, which cannot have a second
 
             out.writeFieldBegin(new TField("", TType.STRING, LATER_FIELD));
             out.writeString("later");

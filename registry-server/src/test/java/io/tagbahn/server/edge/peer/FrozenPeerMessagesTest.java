@@ -20,17 +20,17 @@ import org.apache.thrift.TException;
 import org.junit.jupiter.api.Test;
 
 /**
- * What nodes of version 1 of the protocol say to each other, as bytes. A node of the version before this one is asked and
- * told exactly so: a change by which a test here fails is one after which two builds can't work in one cluster.
+ * Pins the bytes of the messages between nodes in protocol version 1. A change that fails a test here prevents old and
+ * new builds from sharing a cluster.
  */
 class FrozenPeerMessagesTest {
 
     private static final String FROZEN = "peer-messages-1.txt";
 
-    /** As many as a union has forms. */
+    /** The number of alternatives in a union. */
     private static final int VARIANTS = 3;
 
-    /** By name of class and variant, of which there are several where it makes a difference. */
+    /** The messages by class name and variant. A class has several variants only if they differ. */
     static Map<String, Class<?>> messages() {
         Map<String, Class<?>> messages = new LinkedHashMap<>();
         Stream.of(Peer.class, Gossip.class)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class OpenApiDocumentTest {
 
-    /** Resources that other parts of a node bring; tests of a whole node hold them to the document. */
+    /** Resources from other parts of a node. Whole-node tests check these against the document. */
     private static final Set<String> OF_OTHER_PARTS = Set.of("/v1/sparql", "/v1/vocabulary", "/metrics");
 
     private final JsonNode document = document();
@@ -34,7 +34,7 @@ final class OpenApiDocumentTest {
         }
     }
 
-    @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are looked at, nothing is called
+    @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are only inspected, never called
     private static List<Route> routes() {
         return RestApi.routes(new Services(null, null, null, null, null, null, null, null));
     }

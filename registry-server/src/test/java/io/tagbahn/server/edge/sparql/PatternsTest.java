@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("new-jdk")
 class PatternsTest {
 
-    /** With time for a hundred looks at the clock. */
+    /** Allows a hundred clock reads before the timeout. */
     private static Patterns patterns() {
         return new Patterns(new Budget(
                 NodeConfig.defaults().sparql().orElseThrow(),

@@ -51,7 +51,7 @@ final class FrontDoorTest {
                 () -> new SplittableRandom(SEED));
     }
 
-    /** Has far too many calls of a method come for a while, by a loop that never sleeps. */
+    /** Overloads a method for a while, on a loop that is never idle. */
     private void overload(AdmissionHook.PerLoop on, String method) {
         for (int i = 0; i < 5_000; i++) {
             nowNanos += MILLI / 10;

@@ -44,9 +44,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The examples in {@code integrations/node} and {@code integrations/python}, on the stock Thrift libraries of their languages, against a real node.
+ * Runs the examples in {@code integrations/node} and {@code integrations/python} against a real node, with the stock
+ * Thrift libraries.
  *
- * <p>Where a language is not installed its test is skipped, unless TAGBAHN_REQUIRE_CLIENTS is set.
+ * <p>A test is skipped if its language is not installed, unless TAGBAHN_REQUIRE_CLIENTS is set.
  */
 @Tag("slow")
 class OtherLanguagesIT {
@@ -111,7 +112,9 @@ class OtherLanguagesIT {
         assertExample(client, python.orElseThrow(), "example.py");
     }
 
-    /** At an open node; then at one that wants TLS and a token, which it believes by the right authority alone. */
+    /**
+     * Runs against an open node, then against one that requires TLS and a token. Only the right authority is trusted.
+     */
     private void assertExample(Path client, String... command) throws IOException {
         assertThat(run(client, command)).contains("watch update: 0 instances", "deregistered");
 
@@ -142,7 +145,7 @@ class OtherLanguagesIT {
                 .isFalse();
     }
 
-    /** One for the loopback that vouches for itself; its key lies beside it. */
+    /** Creates a self-signed loopback certificate, with its key next to it. */
     private Path certificate(Path directory, String name) {
         String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=%1$s"
                 + " -addext subjectAltName=IP:127.0.0.1 -out %1$s.pem -keyout %1$s.pem.key";
@@ -186,7 +189,7 @@ class OtherLanguagesIT {
         try {
             return exitCode(directory, List.of(command), directory.resolveSibling("probe.log")) == 0;
         } catch (IOException e) {
-            return false; // there is no such command
+            return false; // the command is not installed
         }
     }
 
@@ -215,7 +218,7 @@ class OtherLanguagesIT {
                 .put(
                         "TAGBAHN_GEN",
                         GENERATED.resolve(directory.getFileName().toString()).toString());
-        // A module that the generated code asks for is found beside the client.
+        // The generated code needs a module that is installed next to the client.
         builder.environment().put("NODE_PATH", directory.resolve("node_modules").toString());
         builder.environment().putAll(access);
         Process process = builder.start();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks of real servers, that answer well, badly, or not at all. */
+/** Probes real servers that respond correctly, incorrectly or not at all. */
 class NettyProberTest {
 
     private static final ProbeTargets HERE = new ProbeTargets(List.of(), List.of(), true);
@@ -73,7 +73,7 @@ class NettyProberTest {
         return found(prober, instance.withCheck(instance.check().orElseThrow().withTls()));
     }
 
-    /** A server that sends this to whoever connects, whatever is asked, and keeps the connection open. */
+    /** Starts a server that sends this text on every connection and keeps the connection open. */
     private int says(String answer) throws IOException {
         return says(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), answer);
     }
@@ -96,7 +96,7 @@ class NettyProberTest {
                 out.flush();
             }
         } catch (IOException e) {
-            assertThat(server.isBound()).isTrue(); // closed by the test, or by the prober that has seen enough
+            assertThat(server.isBound()).isTrue(); // closed by the test, or by the prober once it has read enough
         }
     }
 

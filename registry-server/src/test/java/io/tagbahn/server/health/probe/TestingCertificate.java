@@ -10,7 +10,7 @@ import java.security.KeyStore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 
-/** A key and a certificate that nobody has signed, of a name that no host has, past its time. */
+/** A key and an untrusted, expired certificate for a name that no host has. */
 final class TestingCertificate {
 
     private static final String PASSWORD = "changeit";

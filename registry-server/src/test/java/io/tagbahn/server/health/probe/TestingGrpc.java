@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A server of {@code grpc.health.v1} by the book: statuses by service, NOT_FOUND for services that it doesn't know. */
+/** A standard {@code grpc.health.v1} server: one status per service, and NOT_FOUND for unknown services. */
 public final class TestingGrpc implements AutoCloseable {
 
     private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -37,7 +37,7 @@ public final class TestingGrpc implements AutoCloseable {
         this(null);
     }
 
-    /** @param tls that it speaks; null for none */
+    /** @param tls the TLS context, or null for plaintext */
     TestingGrpc(@Nullable SslContext tls) {
         this.server = new ServerBootstrap()
                 .group(loop)
@@ -73,7 +73,7 @@ public final class TestingGrpc implements AutoCloseable {
         statuses.put(service, status);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller sees what became of it
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller sees the outcome
     private final class Call extends SimpleChannelInboundHandler<Http2StreamFrame> {
         private boolean right;
 
@@ -104,7 +104,7 @@ public final class TestingGrpc implements AutoCloseable {
             }
         }
 
-        /** The service in a request shorter than 128 bytes. */
+        /** Reads the service name from a request shorter than 128 bytes. */
         private static String service(ByteBuf message) {
             message.skipBytes(5);
             if (!message.isReadable()) {
