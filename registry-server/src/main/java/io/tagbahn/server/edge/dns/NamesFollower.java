@@ -8,6 +8,7 @@ import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.service.WatchService;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
@@ -73,7 +74,7 @@ final class NamesFollower {
 
     private void took(@Nullable CatalogPage page, @Nullable Throwable error) {
         if (page == null) {
-            Throwable cause = Futures.cause(error);
+            Throwable cause = Futures.cause(Objects.requireNonNull(error));
             if (!(cause instanceof RegistryException)) {
                 log.error("failed to read the catalog", cause);
             }
