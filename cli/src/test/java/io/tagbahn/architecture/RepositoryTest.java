@@ -177,6 +177,6 @@ final class RepositoryTest {
     @Test
     void measuredNodesRunAsTheLauncherRunsThem() throws IOException {
         String launcher = Files.readString(Path.of("src", "main", "dist", "bin", "tagbahn"));
-        assertThat(launcher.split("[\\s\"]+", -1)).containsAll(JavaProcess.AS_A_NODE);
+        assertThat(launcher.split("[\\s\"]+", -1)).containsAll(JavaProcess.NODE_JVM_FLAGS);
     }
 }

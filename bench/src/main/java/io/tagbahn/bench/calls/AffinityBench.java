@@ -47,8 +47,8 @@ public final class AffinityBench {
             HostPort registry = cluster.nodes().get(0).address();
             try (JavaProcess first = bench.zone(registry, FIRST_ZONE);
                     JavaProcess second = bench.zone(registry, SECOND_ZONE)) {
-                first.answer("ready");
-                second.answer("ready");
+                first.readLine("ready");
+                second.readLine("ready");
                 return bench.measure(registry);
             }
         } catch (IOException e) {
@@ -116,6 +116,6 @@ public final class AffinityBench {
 
     private CompletionStage<String> request(PipelineZone entry, ExecutorService threads, Route route, String path) {
         return CompletableFuture.supplyAsync(
-                () -> entry.caller(route, 0).call(Idempotency.IDEMPOTENT, host -> entry.ask(host, path)), threads);
+                () -> entry.caller(route, 0).call(Idempotency.IDEMPOTENT, host -> entry.call(host, path)), threads);
     }
 }

@@ -69,7 +69,7 @@ public final class ChainBench {
             }
             List<String> addresses = new ArrayList<>();
             for (JavaProcess process : processes) {
-                addresses.add(process.answer("ready"));
+                addresses.add(process.readLine("ready"));
             }
             HostPort front = HostPort.parse(addresses.get(addresses.size() - 1));
             JavaProcess last = processes.get(0);
@@ -93,8 +93,8 @@ public final class ChainBench {
     }
 
     private static void slow(JavaProcess last, Duration slowness) throws IOException {
-        last.say(Long.toString(slowness.toMillis()));
-        last.answer("slow");
+        last.sendLine(Long.toString(slowness.toMillis()));
+        last.readLine("slow");
     }
 
     private void phase(

@@ -96,7 +96,7 @@ final class PipelineZone implements AutoCloseable {
     }
 
     /** Calls a host and blocks, adding the cross-zone delay if it is in another zone. */
-    String ask(CalledHost host, String path) throws IOException, InterruptedException {
+    String call(CalledHost host, String path) throws IOException, InterruptedException {
         boolean away = host.instance().locality().zone().filter(zone::equals).isEmpty();
         if (away) {
             TimeUnit.NANOSECONDS.sleep(delay.toNanos());
@@ -143,15 +143,15 @@ final class PipelineZone implements AutoCloseable {
         Route route = Route.valueOf(words[1]);
         int stage = Integer.parseInt(words[3]);
         boolean small = words[2].equals(OVERLOAD) && stage == SMALL_STAGE && zone.equals(AffinityBench.FIRST_ZONE);
-        Semaphore room = small ? oneWorker : workers.get(stage - 1);
+        Semaphore permits = small ? oneWorker : workers.get(stage - 1);
         Duration time = left.orElse(Duration.ofSeconds(1));
-        if (!room.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!permits.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {
             return new HttpService.Answer(HttpCalls.OVERLOADED, "deadline exceeded while queued");
         }
         try {
             TimeUnit.NANOSECONDS.sleep(work.toNanos() * (small ? AffinityBench.SMALL_TIMES : 1));
         } finally {
-            room.release();
+            permits.release();
         }
         if (stage == STAGES) {
             return HttpService.Answer.of("done");
@@ -162,7 +162,7 @@ final class PipelineZone implements AutoCloseable {
                     .call(
                             rest,
                             Idempotency.IDEMPOTENT,
-                            host -> ask(host, "/" + route.name() + "/" + words[2] + "/" + (stage + 1))));
+                            host -> call(host, "/" + route.name() + "/" + words[2] + "/" + (stage + 1))));
         } catch (CallFailure e) {
             return new HttpService.Answer(HttpCalls.BEHIND_FAILED, String.valueOf(e.getMessage()));
         }

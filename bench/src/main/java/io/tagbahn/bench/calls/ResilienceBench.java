@@ -55,7 +55,7 @@ public final class ResilienceBench {
                 backends.add(new SupervisedBackend(registry, number, plan));
             }
             for (SupervisedBackend backend : backends) {
-                backend.lookAfter();
+                backend.supervise();
             }
             warmUp(client, http);
             try (Caller caller = Caller.of(client, CallTarget.named(LeakingBackend.SERVICE), policy.config(plan))) {

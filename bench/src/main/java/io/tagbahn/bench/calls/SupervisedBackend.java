@@ -39,12 +39,12 @@ final class SupervisedBackend implements AutoCloseable {
         this.plan = plan;
         // Stagger the initial memory use, so that the backends fail at different times.
         start((double) number / plan.backends());
-        this.thread = new Thread(this::look, "supervisor-" + number);
+        this.thread = new Thread(this::runHealthChecks, "supervisor-" + number);
         thread.setDaemon(true);
     }
 
     /** Waits for the backend to start, then starts the health checks. */
-    void lookAfter() throws IOException {
+    void supervise() throws IOException {
         awaitReady();
         thread.start();
     }
@@ -52,7 +52,7 @@ final class SupervisedBackend implements AutoCloseable {
     private void awaitReady() throws IOException {
         JavaProcess started = process;
         if (started != null) {
-            port = Integer.parseInt(started.answer("ready"));
+            port = Integer.parseInt(started.readLine("ready"));
         }
     }
 
@@ -73,11 +73,11 @@ final class SupervisedBackend implements AutoCloseable {
         process = JavaProcess.start(jvm, LeakingBackend.class, arguments);
     }
 
-    private void look() {
+    private void runHealthChecks() {
         int failures = 0;
         try {
             while (!closing.await(plan.healthInterval().toMillis(), TimeUnit.MILLISECONDS)) {
-                failures = isWell() ? 0 : failures + 1;
+                failures = isHealthy() ? 0 : failures + 1;
                 if (failures >= FAILURES_MAX) {
                     restart();
                     failures = 0;
@@ -90,7 +90,7 @@ final class SupervisedBackend implements AutoCloseable {
         }
     }
 
-    private boolean isWell() throws InterruptedException {
+    private boolean isHealthy() throws InterruptedException {
         try {
             http.get(HostPort.parse("127.0.0.1:" + port), LeakingBackend.HEALTH, plan.healthInterval());
             return true;

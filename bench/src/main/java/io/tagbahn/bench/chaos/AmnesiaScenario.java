@@ -73,7 +73,7 @@ final class AmnesiaScenario implements Scenario {
                 .max()
                 .orElse(readyNanos);
         int missing = cluster.nodes().stream()
-                .mapToInt(node -> Completeness.missing(node, fleet, run::tell))
+                .mapToInt(node -> Completeness.missing(node, fleet, run::report))
                 .max()
                 .orElse(0);
         long notRegistered = fleet.registrations().stream()

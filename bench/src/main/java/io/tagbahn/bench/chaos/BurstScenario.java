@@ -64,9 +64,9 @@ final class BurstScenario implements Scenario {
             }
             starters.await();
             long startedNanos = System.nanoTime();
-            List<LocalNode> eyes = nodes.stream().map(LocalNode::new).toList();
-            try (MemberViews views = new MemberViews(eyes)) {
-                Waiting.orFail("membership to converge", () -> views.agree(eyes, begunNanos), AGREEMENT_MAX);
+            List<LocalNode> observers = nodes.stream().map(LocalNode::new).toList();
+            try (MemberViews views = new MemberViews(observers)) {
+                Waiting.orFail("membership to converge", () -> views.agree(observers, begunNanos), AGREEMENT_MAX);
                 long agreedNanos = views.lastChangeNanos() - startedNanos > 0 ? views.lastChangeNanos() : startedNanos;
                 Waiting.orFail(
                         "all nodes to become ready",

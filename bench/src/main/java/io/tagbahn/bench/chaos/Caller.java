@@ -85,7 +85,7 @@ final class Caller {
         rightNanos = System.nanoTime();
         while (!stopped) {
             long begunNanos = System.nanoTime();
-            look();
+            lookUp();
             long left = PERIOD.toNanos() - (System.nanoTime() - begunNanos);
             if (left > 0) {
                 Waiting.pause(Duration.ofNanos(left));
@@ -93,7 +93,7 @@ final class Caller {
         }
     }
 
-    private void look() {
+    private void lookUp() {
         List<String> asked = new ArrayList<>();
         int wanted = calls % BATCH_EVERY == 0 ? BATCH_TAGS : 1;
         for (int i = 0; i < wanted; i++) {

@@ -48,7 +48,7 @@ record ChaosRun(
         return new SplittableRandom(seed);
     }
 
-    void tell(String what) {
+    void report(String what) {
         progress.accept(what);
     }
 

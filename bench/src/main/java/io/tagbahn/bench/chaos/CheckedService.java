@@ -66,7 +66,7 @@ final class CheckedService implements AutoCloseable {
         }
     }
 
-    private int handedOut() {
+    private int countReturned() {
         try {
             return services.tagDiscover(TAG)
                     .instances()
@@ -79,11 +79,11 @@ final class CheckedService implements AutoCloseable {
 
     /** Stops the service and reports whether the registry stops returning its instances. */
     Finding finding(String scenario) {
-        int before = accepting ? handedOut() : 0;
+        int before = accepting ? countReturned() : 0;
         close();
         long closedNanos = System.nanoTime();
-        Waiting.until(() -> handedOut() == 0, OUT_MAX);
-        int left = handedOut();
+        Waiting.until(() -> countReturned() == 0, OUT_MAX);
+        int left = countReturned();
         return Finding.of(
                 scenario,
                 new Figures()

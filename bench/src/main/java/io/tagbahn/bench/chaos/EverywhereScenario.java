@@ -57,8 +57,8 @@ final class EverywhereScenario implements Scenario {
             }
             Waiting.orFail(victim.id() + " to become ready", victim::isReady, BACK_MAX);
             crash.close();
-            quiet.tell(run);
-            crash.tell(run);
+            quiet.report(run);
+            crash.report(run);
             return List.of(
                     quiet.finding(name(), "all nodes are well", cluster.size(), registrations),
                     crash.finding(name(), "one is killed and comes back", cluster.size(), registrations));
@@ -80,8 +80,8 @@ final class EverywhereScenario implements Scenario {
             return clients.computeIfAbsent(node, ProcessNode::client);
         }
 
-        void tell(ChaosRun run) {
-            reasons.forEach((reason, count) -> run.tell(count + " times " + reason));
+        void report(ChaosRun run) {
+            reasons.forEach((reason, count) -> run.report(count + " times " + reason));
         }
 
         Finding finding(String scenario, String what, int nodes, int registrations) {

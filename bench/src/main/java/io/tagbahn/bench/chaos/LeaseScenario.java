@@ -145,7 +145,7 @@ final class LeaseScenario implements Scenario {
                         refused++;
                     } catch (RegistryException e) {
                         refused++;
-                        run.tell("late registration: " + e);
+                        run.report("late registration: " + e);
                     }
                 }
                 services.heartbeat(List.of(new LeaseRef(grant.instanceId(), grant.generation())));

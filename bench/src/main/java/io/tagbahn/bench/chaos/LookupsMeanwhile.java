@@ -28,8 +28,8 @@ record LookupsMeanwhile(String scenario, ChaosRun run, ProcessCluster cluster, D
             int times = disturbance.on(cluster, views);
             Waiting.pause(around);
             callers.stop();
-            callers.reasons().forEach(run::tell);
-            ToIntFunction<ProcessNode> missing = node -> Completeness.missing(node, fleet, run::tell);
+            callers.reasons().forEach(run::report);
+            ToIntFunction<ProcessNode> missing = node -> Completeness.missing(node, fleet, run::report);
             int lost = fleet.lost() - lostBefore;
             int absent = cluster.nodes().stream()
                     .filter(ProcessNode::isUp)

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class MemberViews implements AutoCloseable {
 
     /** Limit on the total polling rate across all nodes. */
-    private static final int QUESTIONS_PER_SECOND_MAX = 400;
+    private static final int POLLS_PER_SECOND_MAX = 400;
 
     private static final long POLL_MILLIS_MIN = 20;
 
@@ -41,7 +41,7 @@ final class MemberViews implements AutoCloseable {
 
     MemberViews(List<? extends Watchable> nodes) {
         this.nodes = nodes;
-        long pollMillis = Math.max(POLL_MILLIS_MIN, 1_000L * nodes.size() / QUESTIONS_PER_SECOND_MAX);
+        long pollMillis = Math.max(POLL_MILLIS_MIN, 1_000L * nodes.size() / POLLS_PER_SECOND_MAX);
         poller = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "chaos-views");
             thread.setDaemon(true);
@@ -51,7 +51,7 @@ final class MemberViews implements AutoCloseable {
             Watched each = new Watched(node, node.client());
             watched.add(each);
             var unused = poller.scheduleAtFixedRate(
-                    each::ask, pollMillis * watched.size() / (nodes.size() + 1), pollMillis, TimeUnit.MILLISECONDS);
+                    each::poll, pollMillis * watched.size() / (nodes.size() + 1), pollMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -59,7 +59,7 @@ final class MemberViews implements AutoCloseable {
     private final class Watched {
         private final Watchable node;
         private final RegistryClient client;
-        private final AtomicBoolean asking = new AtomicBoolean();
+        private final AtomicBoolean polling = new AtomicBoolean();
         private final Map<String, Seen> view = new ConcurrentHashMap<>();
         private volatile long answeredNanos;
 
@@ -68,15 +68,15 @@ final class MemberViews implements AutoCloseable {
             this.client = client;
         }
 
-        void ask() {
-            if (!asking.compareAndSet(false, true)) {
+        void poll() {
+            if (!polling.compareAndSet(false, true)) {
                 return;
             }
             client.membersAsync().whenComplete((members, error) -> {
                 if (error == null) {
                     take(members, System.nanoTime());
                 }
-                asking.set(false);
+                polling.set(false);
             });
         }
 
@@ -105,7 +105,7 @@ final class MemberViews implements AutoCloseable {
 
     /** The observer's view of a member; empty if it is not listed. */
     Optional<Seen> seen(Watchable observer, String subject) {
-        return Optional.ofNullable(eyes(observer).view.get(subject));
+        return Optional.ofNullable(viewOf(observer).view.get(subject));
     }
 
     /** Whether the observer lists the subject as alive, joining or suspect. */
@@ -123,7 +123,7 @@ final class MemberViews implements AutoCloseable {
 
     /** Whether the observer's members are exactly these nodes, all alive. */
     boolean agrees(Watchable observer, List<? extends Watchable> members) {
-        long counted = eyes(observer).view.keySet().stream()
+        long counted = viewOf(observer).view.keySet().stream()
                 .filter(subject -> isMember(observer, subject))
                 .count();
         return counted == members.size() && members.stream().allMatch(member -> isAlive(observer, member.id()));
@@ -132,7 +132,7 @@ final class MemberViews implements AutoCloseable {
     /** Whether each of these nodes lists exactly these members, in a response received after the given time. */
     boolean agree(List<? extends Watchable> members, long afterNanos) {
         return members.stream()
-                .allMatch(member -> eyes(member).answeredNanos - afterNanos > 0 && agrees(member, members));
+                .allMatch(member -> viewOf(member).answeredNanos - afterNanos > 0 && agrees(member, members));
     }
 
     void awaitAgreement(Duration longest) {
@@ -159,10 +159,10 @@ final class MemberViews implements AutoCloseable {
 
     /** The number of nodes the observer lists, in any state. */
     int listed(Watchable observer) {
-        return eyes(observer).view.size();
+        return viewOf(observer).view.size();
     }
 
-    private Watched eyes(Watchable node) {
+    private Watched viewOf(Watchable node) {
         return watched.stream()
                 .filter(each -> each.node == node)
                 .findFirst()

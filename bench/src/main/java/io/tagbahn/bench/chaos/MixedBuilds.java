@@ -59,7 +59,7 @@ final class MixedBuilds implements AutoCloseable {
     /**
      * For each node: registers through it, reads through all nodes, then renews and deregisters through the next node.
      */
-    void tryOut() {
+    void writeAndVerify() {
         List<RegistryClient> all = List.copyOf(clients.values());
         for (int i = 0; i < all.size(); i++) {
             written++;
@@ -90,9 +90,11 @@ final class MixedBuilds implements AutoCloseable {
         try {
             Map<String, List<Instance>> found = client.tagDiscover(tags).instances();
             SemanticAnswer works = client.semanticDiscover(WORK);
-            boolean byTag = tags.stream().allMatch(tag -> holds(found.getOrDefault(tag, List.of()), instance));
-            boolean byMeaning = works.matches().stream().anyMatch(match -> holds(match.instances(), instance));
-            if (!byTag || !byMeaning) {
+            boolean byTag =
+                    tags.stream().allMatch(tag -> containsInstance(found.getOrDefault(tag, List.of()), instance));
+            boolean byConcept =
+                    works.matches().stream().anyMatch(match -> containsInstance(match.instances(), instance));
+            if (!byTag || !byConcept) {
                 wrong++;
                 note("not found by " + (byTag ? "concept" : "tag"), node.id());
             }
@@ -109,7 +111,7 @@ final class MixedBuilds implements AutoCloseable {
         }
     }
 
-    private static boolean holds(List<Instance> found, Instance instance) {
+    private static boolean containsInstance(List<Instance> found, Instance instance) {
         return found.stream().anyMatch(each -> each.id().equals(instance.id()));
     }
 

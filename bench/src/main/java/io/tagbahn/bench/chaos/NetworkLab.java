@@ -109,7 +109,7 @@ final class NetworkLab implements AutoCloseable {
     }
 
     /** Drops packets between two groups in both directions. */
-    void part(List<Integer> one, List<Integer> other) {
+    void partition(List<Integer> one, List<Integer> other) {
         cut(one, other);
         cut(other, one);
     }
@@ -135,9 +135,9 @@ final class NetworkLab implements AutoCloseable {
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             }
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
-                throw new ScenarioFailure(String.join(" ", line) + ": " + said.strip());
+                throw new ScenarioFailure(String.join(" ", line) + ": " + output.strip());
             }
         } catch (IOException e) {
             throw new ScenarioFailure(String.join(" ", line) + ": " + e.getMessage(), e);

@@ -81,7 +81,7 @@ final class OutageScenario implements Scenario {
         }
 
         /** Whether every lookup result is complete and was fetched after the given time. */
-        boolean isWholeSince(long nanos) {
+        boolean isCompleteSince(long nanos) {
             return tags.stream().allMatch(tag -> {
                 TagPeers found = client.tagDiscover(tag);
                 return !found.degraded() && found.freshness().age().toNanos() <= System.nanoTime() - nanos;
@@ -206,7 +206,7 @@ final class OutageScenario implements Scenario {
         try (Callers callers = new Callers(askers, run.random())) {
             Waiting.pause(SPREADING);
             double normal = attemptsPerSecond(askers, run.quick() ? QUICK_NORMAL : NORMAL);
-            run.tell("attempts per second: " + Math.round(normal));
+            run.report("attempts per second: " + Math.round(normal));
             cluster.nodes().forEach(ProcessNode::kill);
             cluster.nodes().forEach(cluster::forget);
             double during = attemptsPerSecond(askers, outage);
@@ -214,7 +214,7 @@ final class OutageScenario implements Scenario {
             Waiting.orFail(
                     "a node to become ready", () -> cluster.nodes().stream().anyMatch(ProcessNode::isReady), FRESH_MAX);
             long backNanos = System.nanoTime();
-            Return back = new Return(askers, backNanos, services, () -> news(fleet));
+            Return back = new Return(askers, backNanos, services, () -> marker(fleet));
             back.watch();
             callers.stop();
             return finding(cluster, askers, outage, normal, during, back, callers);
@@ -222,7 +222,7 @@ final class OutageScenario implements Scenario {
     }
 
     /** A marker instance with every tag, registered after the outage. A result that contains it has been refreshed. */
-    private static RegisterRequest news(Fleet fleet) {
+    private static RegisterRequest marker(Fleet fleet) {
         return Requests.replace(
                 Instance.of(Fleet.service("news"), Fleet.address(INSTANCES)),
                 fleet.tags().stream().map(Tag::parse).toList(),
@@ -234,8 +234,9 @@ final class OutageScenario implements Scenario {
         private final List<Asker> askers;
         private final long backNanos;
         private final RegistryClient services;
-        private final Supplier<RegisterRequest> news;
-        private CompletableFuture<LeaseGrant> telling = CompletableFuture.failedFuture(new CancellationException());
+        private final Supplier<RegisterRequest> marker;
+        private CompletableFuture<LeaseGrant> registration =
+                CompletableFuture.failedFuture(new CancellationException());
         private final List<Long> attemptsBySecond = new ArrayList<>();
         private long registeredNanos;
         private long refreshedNanos;
@@ -245,11 +246,11 @@ final class OutageScenario implements Scenario {
             this.askers = askers;
             this.backNanos = backNanos;
             this.services = services;
-            this.news = news;
+            this.marker = news;
         }
 
         void watch() {
-            InstanceId id = news.get().instance().id();
+            InstanceId id = marker.get().instance().id();
             long before = attempts(askers);
             long second = 1;
             while (attemptsBySecond.size() < SECONDS_AFTER || wholeNanos == 0 || refreshedNanos == 0) {
@@ -265,12 +266,12 @@ final class OutageScenario implements Scenario {
                     second++;
                 }
                 if (registeredNanos == 0) {
-                    tell(now);
+                    registerMarker(now);
                 }
                 if (refreshedNanos == 0 && askers.stream().allMatch(asker -> asker.seesEverywhere(id))) {
                     refreshedNanos = now;
                 }
-                if (wholeNanos == 0 && askers.stream().allMatch(asker -> asker.isWholeSince(backNanos))) {
+                if (wholeNanos == 0 && askers.stream().allMatch(asker -> asker.isCompleteSince(backNanos))) {
                     wholeNanos = now;
                 }
                 Waiting.pause(Duration.ofMillis(25));
@@ -278,10 +279,10 @@ final class OutageScenario implements Scenario {
         }
 
         /** Retries the marker's registration. Its success shows when the registry accepts writes again. */
-        private void tell(long now) {
-            if (telling.isCompletedExceptionally()) {
-                telling = services.advertiseAsync(news.get()).toCompletableFuture();
-            } else if (telling.isDone()) {
+        private void registerMarker(long now) {
+            if (registration.isCompletedExceptionally()) {
+                registration = services.advertiseAsync(marker.get()).toCompletableFuture();
+            } else if (registration.isDone()) {
                 registeredNanos = now;
             }
         }

@@ -92,9 +92,9 @@ final class PartitionScenario implements Scenario {
         int lostBefore = fleet.lost();
         long begunNanos = System.nanoTime();
         switch (cut) {
-            case HALVES, HALVES_SEED_DEAD -> lab.part(one, other);
+            case HALVES, HALVES_SEED_DEAD -> lab.partition(one, other);
             case ONE_WAY -> lab.cut(one, other);
-            case ONE_LINK -> lab.part(List.of(1), List.of(all.size()));
+            case ONE_LINK -> lab.partition(List.of(1), List.of(all.size()));
         }
         if (cut == Cut.HALVES_SEED_DEAD) {
             cluster.node(0).kill();
@@ -142,7 +142,7 @@ final class PartitionScenario implements Scenario {
 
     private static int missing(ChaosRun run, List<ProcessNode> nodes, Fleet fleet) {
         return nodes.stream()
-                .mapToInt(node -> Completeness.missing(node, fleet, run::tell))
+                .mapToInt(node -> Completeness.missing(node, fleet, run::report))
                 .max()
                 .orElse(0);
     }

@@ -86,7 +86,7 @@ final class PauseScenario implements Scenario {
                 List<MemberViews.Change> changes = views.changesSince(begunNanos);
                 Waiting.orFail("the frozen node to rejoin", () -> views.agree(cluster.nodes(), wokenNanos), BACK_MAX);
                 seen.back.recordValue(Math.max(0, views.lastChangeNanos() - wokenNanos));
-                sleeper.trust();
+                sleeper.markUp();
                 seen.trials.incrementAndGet();
                 seen.removed.addAndGet(Removals.of(cluster.nodes(), changes, healthy));
                 seen.suspected.addAndGet(Removals.suspicions(cluster.nodes(), changes, healthy));

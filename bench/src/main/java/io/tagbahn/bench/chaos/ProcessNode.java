@@ -71,13 +71,13 @@ final class ProcessNode implements Watchable {
                 () -> isReady() || !process.isAlive(),
                 START_MAX);
         if (!process.isAlive()) {
-            throw new ScenarioFailure(id() + " exited: " + lastWords());
+            throw new ScenarioFailure(id() + " exited: " + lastLogLine());
         }
         up = true;
     }
 
     /** The last log line. It goes into the error because the folder is deleted by default. */
-    private String lastWords() {
+    private String lastLogLine() {
         try {
             List<String> lines = Files.readAllLines(order.folder().resolve(NodeOrder.LOG));
             return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
@@ -105,13 +105,13 @@ final class ProcessNode implements Watchable {
         signal("STOP");
     }
 
-    /** Resumes the process. It does not count as {@linkplain #isUp up} until {@link #trust} is called. */
+    /** Resumes the process. It does not count as {@linkplain #isUp up} until {@link #markUp} is called. */
     void thaw() {
         signal("CONT");
     }
 
     /** Marks the node as up after a fault. */
-    void trust() {
+    void markUp() {
         up = true;
     }
 

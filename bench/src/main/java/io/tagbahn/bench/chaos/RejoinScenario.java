@@ -114,11 +114,11 @@ final class RejoinScenario implements Scenario {
 
         Beacon(ProcessNode node) {
             client = node.client();
-            thread = new Thread(this::ask, "chaos-beacon");
+            thread = new Thread(this::poll, "chaos-beacon");
             thread.start();
         }
 
-        private void ask() {
+        private void poll() {
             while (!closed.get()) {
                 try {
                     client.discover(SERVICE);

@@ -94,7 +94,7 @@ final class StarveScenario implements Scenario {
             List<MemberViews.Change> changes = views.changesSince(begunNanos);
             Waiting.orFail(
                     "membership to converge after the starvation", () -> views.agree(cluster.nodes(), woken), BACK_MAX);
-            starved.trust();
+            starved.markUp();
             keys.stop();
             long removed = Removals.of(healthy, changes, healthy);
             long removedByStarved = Removals.of(List.of(starved), changes, healthy);

@@ -63,7 +63,7 @@ final class StuckScenario implements Scenario {
     private Finding freeze(ChaosRun run, ProcessCluster cluster, ProcessNode stuck, SteadyWrites writes) {
         Duration measured = run.quick() ? QUICK_STRETCH : MEASURED;
         Stretch warming = writes.run(run.quick() ? QUICK_STRETCH : WARM);
-        run.tell("warmed up: " + warming.registered().summary());
+        run.report("warmed up: " + warming.registered().summary());
         Stretch before = writes.run(measured);
         stuck.freeze();
         Stretch noticing = writes.run(run.quick() ? QUICK_STRETCH : NOTICING);
@@ -109,15 +109,15 @@ final class StuckScenario implements Scenario {
         try (MemberViews views = cluster.watch();
                 RegistryClient client = stuck.client()) {
             boolean caughtUp = Waiting.until(
-                    () -> views.agree(cluster.nodes(), wokenNanos) && held(client) >= owned, CATCH_UP_MAX);
+                    () -> views.agree(cluster.nodes(), wokenNanos) && stored(client) >= owned, CATCH_UP_MAX);
             Figures figures = new Figures()
                     .with("what", "it wakes")
                     .withMillis(caughtUp ? "caughtUpMillis" : "givenUpMillis", System.nanoTime() - wokenNanos)
                     .with("entriesOwned", owned)
-                    .with("entriesHeld", held(client));
+                    .with("entriesHeld", stored(client));
             Map<String, String> instanceByTag = writes.instanceByTag();
             int missing = cluster.nodes().stream()
-                    .mapToInt(node -> Completeness.missing(node, instanceByTag, run::tell))
+                    .mapToInt(node -> Completeness.missing(node, instanceByTag, run::report))
                     .sum();
             return Finding.of(
                     name(),
@@ -139,7 +139,7 @@ final class StuckScenario implements Scenario {
     }
 
     /** The number of entries that a node stores; 0 if the call fails. */
-    private static long held(RegistryClient client) {
+    private static long stored(RegistryClient client) {
         try {
             return client.status().tags();
         } catch (RegistryException e) {

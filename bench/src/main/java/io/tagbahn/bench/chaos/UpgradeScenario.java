@@ -48,7 +48,7 @@ final class UpgradeScenario implements Scenario {
             Duration together = run.quick() ? QUICK_TOGETHER : TOGETHER;
             LookupsMeanwhile meanwhile = new LookupsMeanwhile(name(), run, cluster, AROUND);
             List<Finding> findings = new ArrayList<>();
-            mixed.tryOut();
+            mixed.writeAndVerify();
             findings.add(meanwhile.measure(fleet, REPLICAS, "all are upgraded, one after the other", (each, views) -> {
                 for (ProcessNode node : each.nodes()) {
                     replace(node, run.starter(), views, mixed, together);
@@ -62,7 +62,7 @@ final class UpgradeScenario implements Scenario {
                 replace(node, run.starter(), views, mixed, together);
                 return 2;
             }));
-            mixed.reasons().forEach(run::tell);
+            mixed.reasons().forEach(run::report);
             findings.add(mixed.finding(name()));
             findings.add(checked.finding(name()));
             return findings;
@@ -76,7 +76,7 @@ final class UpgradeScenario implements Scenario {
         node.start();
         node.awaitReady();
         views.awaitAgreement(MemberViews.AGREEMENT_MAX);
-        mixed.tryOut();
+        mixed.writeAndVerify();
         Waiting.pause(together);
     }
 }

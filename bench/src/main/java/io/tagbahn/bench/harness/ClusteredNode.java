@@ -42,13 +42,13 @@ public final class ClusteredNode {
                 BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             System.out.println("ready " + node.advertised());
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                System.out.println(answer(line, node));
+                System.out.println(respond(line, node));
             }
         }
     }
 
-    private static String answer(String question, Node node) {
-        return switch (question) {
+    private static String respond(String command, Node node) {
+        return switch (command) {
             case COUNTERS -> counters(node);
             case HTTP ->
                 Integer.toString(

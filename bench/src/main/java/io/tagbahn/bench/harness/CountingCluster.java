@@ -74,7 +74,7 @@ public final class CountingCluster implements RunningCluster {
                 arguments,
                 ProcessBuilder.Redirect.to(own.resolve("node.log").toFile()));
         processes.add(process);
-        addresses.add(HostPort.parse(process.answer("ready")));
+        addresses.add(HostPort.parse(process.readLine("ready")));
     }
 
     /** Waits until a node is ready and lists the given number of members. */
@@ -109,8 +109,8 @@ public final class CountingCluster implements RunningCluster {
 
     /** Runs a garbage collection on a node and returns its heap in use. */
     public long heapBytes(int node) throws IOException {
-        processes.get(node).say(ClusteredNode.HEAP);
-        return Long.parseLong(processes.get(node).answer());
+        processes.get(node).sendLine(ClusteredNode.HEAP);
+        return Long.parseLong(processes.get(node).readLine());
     }
 
     /** Resident memory of a node's process; 0 if the OS does not report it. */
@@ -124,11 +124,11 @@ public final class CountingCluster implements RunningCluster {
     }
 
     /** The counters, summed over all nodes. */
-    public Map<String, Long> counted() throws IOException {
+    public Map<String, Long> counters() throws IOException {
         Map<String, Long> counted = new HashMap<>();
         for (JavaProcess process : processes) {
-            process.say(ClusteredNode.COUNTERS);
-            for (String each : process.answer().split(" ", -1)) {
+            process.sendLine(ClusteredNode.COUNTERS);
+            for (String each : process.readLine().split(" ", -1)) {
                 int equals = each.lastIndexOf('=');
                 counted.merge(each.substring(0, equals), Long.parseLong(each.substring(equals + 1)), Long::sum);
             }

@@ -25,10 +25,10 @@ public final class EchoProcess implements AutoCloseable {
     }
 
     public static EchoProcess start() throws IOException {
-        JavaProcess process = JavaProcess.start(JavaProcess.AS_A_NODE, EchoProcess.class, List.of());
+        JavaProcess process = JavaProcess.start(JavaProcess.NODE_JVM_FLAGS, EchoProcess.class, List.of());
         return new EchoProcess(
                 process,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(process.answer("ready"))));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(process.readLine("ready"))));
     }
 
     public InetSocketAddress address() {

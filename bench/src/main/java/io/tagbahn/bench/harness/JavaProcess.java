@@ -20,21 +20,21 @@ import java.util.concurrent.TimeUnit;
 public final class JavaProcess implements AutoCloseable {
 
     /** The launcher's JVM flags. A baseline must run with the same flags as the node it is compared with. */
-    public static final List<String> AS_A_NODE = asANode();
+    public static final List<String> NODE_JVM_FLAGS = nodeJvmFlags();
 
     private static final int STOP_SECONDS_MAX = 20;
 
     private final String name;
     private final Process process;
-    private final BufferedReader answers;
+    private final BufferedReader output;
 
     private JavaProcess(String name, Process process) {
         this.name = name;
         this.process = process;
-        this.answers = process.inputReader(StandardCharsets.UTF_8);
+        this.output = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    private static List<String> asANode() {
+    private static List<String> nodeJvmFlags() {
         List<String> arguments = new ArrayList<>(List.of(
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr",
@@ -92,8 +92,8 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /** Reads the next line of the child's output. */
-    public String answer() throws IOException {
-        String line = answers.readLine();
+    public String readLine() throws IOException {
+        String line = output.readLine();
         if (line == null) {
             throw new IOException(name + " exited: " + process);
         }
@@ -101,15 +101,15 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /** Reads the next line, checks its first word, and returns the rest. */
-    public String answer(String start) throws IOException {
-        String line = answer();
+    public String readLine(String start) throws IOException {
+        String line = readLine();
         if (!line.startsWith(start + " ")) {
             throw new IOException("expected '" + start + " ...' from " + name + ", got '" + line + "'");
         }
         return line.substring(start.length() + 1);
     }
 
-    public void say(String line) throws IOException {
+    public void sendLine(String line) throws IOException {
         Writer input = process.outputWriter(StandardCharsets.UTF_8);
         input.write(line);
         input.write('\n');

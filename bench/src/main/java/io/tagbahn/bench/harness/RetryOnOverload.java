@@ -36,7 +36,7 @@ public final class RetryOnOverload {
             Supplier<CompletableFuture<R>> call, Supplier<CompletableFuture<R>> again, int attempts) {
         return call.get().exceptionallyCompose(error -> {
             Throwable cause = error.getCause();
-            if (attempts == 1 || !isPassing(cause)) {
+            if (attempts == 1 || !isTransient(cause)) {
                 return CompletableFuture.failedFuture(error);
             }
             return CompletableFuture.completedFuture(attempts - 1)
@@ -52,7 +52,7 @@ public final class RetryOnOverload {
         return CompletableFuture.delayedExecutor(nanos / 2 + spread, TimeUnit.NANOSECONDS);
     }
 
-    private static boolean isPassing(@Nullable Throwable cause) {
+    private static boolean isTransient(@Nullable Throwable cause) {
         return cause instanceof Overloaded
                 || cause instanceof NotReady
                 || cause instanceof OutcomeUnknown

@@ -28,7 +28,7 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
 
     private final Path folder;
     private final List<JavaProcess> processes = new ArrayList<>();
-    private final List<String> jvmArguments = new ArrayList<>(JavaProcess.AS_A_NODE);
+    private final List<String> jvmArguments = new ArrayList<>(JavaProcess.NODE_JVM_FLAGS);
     private int clusters;
 
     /** @param folder holds the nodes' data and logs */
@@ -59,14 +59,14 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
             }
             List<JavaProcess> members = List.copyOf(processes.subList(0, nodes));
             List<RunningCluster.RunningNode> running = new ArrayList<>();
-            members.get(0).say(settings(own, 1, replicas, ""));
-            running.add(answered(members.get(0), own, 1));
+            members.get(0).sendLine(settings(own, 1, replicas, ""));
+            running.add(awaitStarted(members.get(0), own, 1));
             String seed = running.get(0).address().toString();
             for (int i = 1; i < nodes; i++) {
-                members.get(i).say(settings(own, i + 1, replicas, seed));
+                members.get(i).sendLine(settings(own, i + 1, replicas, seed));
             }
             for (int i = 1; i < nodes; i++) {
-                running.add(answered(members.get(i), own, i + 1));
+                running.add(awaitStarted(members.get(i), own, i + 1));
             }
             for (RunningCluster.RunningNode node : running) {
                 CountingCluster.awaitAll(node.address(), nodes);
@@ -98,10 +98,10 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
                 "cluster.seeds=" + seed);
     }
 
-    private static RunningCluster.RunningNode answered(JavaProcess process, Path cluster, int number)
+    private static RunningCluster.RunningNode awaitStarted(JavaProcess process, Path cluster, int number)
             throws IOException {
         return new RunningCluster.RunningNode(
-                HostPort.parse(process.answer()), process.pid(), folderOf(cluster, number));
+                HostPort.parse(process.readLine()), process.pid(), folderOf(cluster, number));
     }
 
     private record Started(List<JavaProcess> processes, List<RunningNode> nodes) implements RunningCluster {
@@ -110,10 +110,10 @@ public final class ReusedProcesses implements ClusterStarter, AutoCloseable {
         public void close() {
             try {
                 for (JavaProcess process : processes) {
-                    process.say(ReusedNode.END);
+                    process.sendLine(ReusedNode.END);
                 }
                 for (JavaProcess process : processes) {
-                    process.answer();
+                    process.readLine();
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);

@@ -41,7 +41,7 @@ public final class LoadBench implements AutoCloseable {
     private static final long RAW_BYTES_MAX = 256L << 20;
 
     /** Fraction of the offered rate that counts as sustained. Allows for calls in flight at the end. */
-    private static final double KEPT_SHARE = 0.98;
+    private static final double SUSTAINED_SHARE = 0.98;
 
     private final LoadPlan plan;
     private final Consumer<String> progress;
@@ -170,7 +170,7 @@ public final class LoadBench implements AutoCloseable {
 
     private void markKnee(List<LoadRow> rows, int from) {
         int knee = -1;
-        for (int i = from; i < rows.size() && isKept(rows.get(i)); i++) {
+        for (int i = from; i < rows.size() && isSustained(rows.get(i)); i++) {
             knee = i;
         }
         if (knee >= 0) {
@@ -178,10 +178,10 @@ public final class LoadBench implements AutoCloseable {
         }
     }
 
-    private boolean isKept(LoadRow row) {
+    private boolean isSustained(LoadRow row) {
         return row.outcome().failures() == 0
                 && row.outcome().callsPerSecond()
-                        >= KEPT_SHARE * row.ratePerSecond().orElse(0)
+                        >= SUSTAINED_SHARE * row.ratePerSecond().orElse(0)
                 && row.micros(99) <= plan.kneeP99().toNanos() / 1e3;
     }
 

@@ -48,7 +48,7 @@ public final class LoadProcess implements AutoCloseable {
     /** Starts a generator and waits until it has sent each of its operations once. */
     public static LoadProcess start(WorkerPlan plan) throws IOException {
         JavaProcess process = JavaProcess.start(JVM, LoadProcess.class, plan.arguments());
-        String line = process.answer();
+        String line = process.readLine();
         if (!line.startsWith(READY)) {
             process.close();
             throw new IOException("the load generator did not start: " + line);
@@ -63,11 +63,11 @@ public final class LoadProcess implements AutoCloseable {
 
     /** Starts a stage without waiting for it to finish. */
     public void begin(Stage stage, int processes) throws IOException {
-        process.say(stage.line(processes));
+        process.sendLine(stage.line(processes));
     }
 
     public LoopOutcome end() throws IOException {
-        String[] words = process.answer("done").split(" ", -1);
+        String[] words = process.readLine("done").split(" ", -1);
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(words[3]));
             return new LoopOutcome(

@@ -13,7 +13,7 @@ public enum Manners {
      */
     OBEDIENT;
 
-    boolean tellDeadline() {
+    boolean sendsDeadline() {
         return this != NAIVE;
     }
 }

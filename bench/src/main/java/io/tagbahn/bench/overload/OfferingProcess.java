@@ -39,7 +39,7 @@ final class OfferingProcess implements AutoCloseable {
                                         Long.toString(deadline.toMillis())),
                                 tags.stream())
                         .toList());
-        if (!process.answer().equals("ready")) {
+        if (!process.readLine().equals("ready")) {
             process.close();
             throw new IOException("the load generator did not start");
         }
@@ -51,11 +51,11 @@ final class OfferingProcess implements AutoCloseable {
     }
 
     void begin(OfferedLoad load) throws IOException {
-        process.say(load.line());
+        process.sendLine(load.line());
     }
 
     Offered end() throws IOException {
-        return Offered.of(process.answer("done"));
+        return Offered.of(process.readLine("done"));
     }
 
     @Override

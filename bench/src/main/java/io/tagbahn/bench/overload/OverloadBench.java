@@ -118,7 +118,7 @@ public final class OverloadBench {
     }
 
     private CountingCluster cluster(boolean enforced, String name) {
-        List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
+        List<String> jvm = new ArrayList<>(JavaProcess.NODE_JVM_FLAGS);
         if (pinned) {
             jvm.add("-XX:ActiveProcessorCount=1");
         }
@@ -168,7 +168,7 @@ public final class OverloadBench {
                         .add(row(enforced, manners, times, twins, leases));
             }
         }
-        byTimes.values().forEach(rounds -> rows.add(OverloadRow.together(rounds)));
+        byTimes.values().forEach(rounds -> rows.add(OverloadRow.merge(rounds)));
     }
 
     private OverloadRow row(boolean enforced, Manners manners, double times, Twins twins, Leases leases)
@@ -216,11 +216,11 @@ public final class OverloadBench {
                 nodeMicros.stream().map(each -> each / 1e6).toList(),
                 beaten == 0 ? 0 : 100.0 * (leases.failures() - beatFailures) / beaten,
                 leases.lost() - lost,
-                back(offered, slots));
+                recoveryMillis(offered, slots));
     }
 
     /** The recovery time: from the end of the overload to the bucket from which all buckets count as recovered. */
-    private static OptionalDouble back(Offered offered, int from) {
+    private static OptionalDouble recoveryMillis(Offered offered, int from) {
         int slot = offered.slots() - 1;
         // Skip the last bucket, which holds only a few calls.
         while (slot > from && offered.goodIn(slot - 1) >= NORMAL_SHARE * offered.dueIn(slot - 1)) {

@@ -50,7 +50,7 @@ public record OverloadRow(
     }
 
     /** Merges rounds into one row: the mean of rates, and the worst of values that have a limit. */
-    static OverloadRow together(List<OverloadRow> rounds) {
+    static OverloadRow merge(List<OverloadRow> rounds) {
         OverloadRow first = rounds.get(0);
         return new OverloadRow(
                 first.enforced,

@@ -29,17 +29,17 @@ final class Pinning {
     }
 
     /** Pins all threads of a process to a list of cores, such as {@code 0} or {@code 1-3}. */
-    static boolean hold(long pid, String processors) {
+    static boolean pin(long pid, String processors) {
         return run(List.of("taskset", "-a", "-c", "-p", processors, Long.toString(pid)));
     }
 
     /** Unpins this process and any children it starts from now on. */
     static boolean release() {
-        return hold(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1));
+        return pin(ProcessHandle.current().pid(), "0-" + (PROCESSORS - 1));
     }
 
     /** Pins only the JIT compiler threads of a JVM. */
-    static boolean holdCompilers(long pid, String processors) {
+    static boolean pinCompilers(long pid, String processors) {
         return threads(pid).stream()
                 .filter(Pinning::isCompiler)
                 .allMatch(thread -> run(List.of(
@@ -55,7 +55,7 @@ final class Pinning {
     }
 
     /** Lowers the priority of all threads of a process. */
-    static boolean giveWay(long pid) {
+    static boolean lowerPriority(long pid) {
         List<String> command = new ArrayList<>(List.of("renice", "-n", "5", "-p"));
         threads(pid).forEach(thread -> command.add(thread.getFileName().toString()));
         return run(command);

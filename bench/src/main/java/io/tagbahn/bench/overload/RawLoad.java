@@ -29,8 +29,8 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
 
     private final Selector selector;
     private final List<RawConnection> connections = new ArrayList<>();
-    private final Requests telling;
-    private final Requests silent;
+    private final Requests withDeadline;
+    private final Requests withoutDeadline;
     private final long deadlineNanos;
     private final LongSupplier ticker;
     private final RandomGenerator random;
@@ -67,8 +67,8 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
             LongSupplier ticker,
             RandomGenerator random)
             throws IOException, TException {
-        this.telling = new Requests(tags, deadline);
-        this.silent = new Requests(tags, Duration.ZERO);
+        this.withDeadline = new Requests(tags, deadline);
+        this.withoutDeadline = new Requests(tags, Duration.ZERO);
         this.deadlineNanos = deadline.toNanos();
         this.ticker = ticker;
         this.random = random;
@@ -105,7 +105,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
                 begin((long) due);
                 due += 1e9 / (due < turnNanos ? asked.perSecond() : asked.afterPerSecond());
             }
-            callAgain();
+            sendDueRetries();
             expire();
             for (RawConnection connection : connections) {
                 connection.flush();
@@ -145,8 +145,8 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
 
     private void send(long due, int attempt, int slot) {
         RawConnection connection = connections.get(turn++ % connections.size());
-        boolean room = next - oldest < CALLS_OPEN_MAX - 1;
-        if (!room || !connection.put(load.manners().tellDeadline() ? telling : silent, next)) {
+        boolean hasCapacity = next - oldest < CALLS_OPEN_MAX - 1;
+        if (!hasCapacity || !connection.put(load.manners().sendsDeadline() ? withDeadline : withoutDeadline, next)) {
             offered.unsent++;
             return;
         }
@@ -157,7 +157,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
         attempts[at] = (byte) attempt;
     }
 
-    private void callAgain() {
+    private void sendDueRetries() {
         while (!again.isEmpty() && again.element().atNanos() <= nowNanos) {
             Again call = again.remove();
             if (load.manners() != Manners.OBEDIENT || throttle.admits()) {
@@ -177,7 +177,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
                 attempts[at] = 0;
                 offered.timedOut++;
                 if (load.manners() == Manners.NAIVE) {
-                    insist(attempt, slotOf[at]);
+                    retryImmediately(attempt, slotOf[at]);
                 }
                 goOn();
             }
@@ -185,7 +185,7 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
         }
     }
 
-    private void insist(int attempt, int slot) {
+    private void retryImmediately(int attempt, int slot) {
         if (attempt < ATTEMPTS_MAX) {
             again.add(new Again(nowNanos, nowNanos, attempt + 1, slot));
         }
@@ -232,17 +232,17 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
             offered.refused++;
             switch (load.manners()) {
                 case QUIET -> {}
-                case NAIVE -> insist(attempt, slotOf[at]);
+                case NAIVE -> retryImmediately(attempt, slotOf[at]);
                 case OBEDIENT -> {
                     throttle.rejected();
-                    obey(attempt, at, waitMillis);
+                    retryAfterDelay(attempt, at, waitMillis);
                 }
             }
             goOn();
         }
     }
 
-    private void obey(int attempt, int at, long waitMillis) {
+    private void retryAfterDelay(int attempt, int at, long waitMillis) {
         long waitNanos =
                 waitMillis < 0 ? 0 : (long) (TimeUnit.MILLISECONDS.toNanos(waitMillis) * (1 + random.nextDouble()));
         boolean inTime = nowNanos - dueNanos[at] + waitNanos < deadlineNanos;

@@ -27,7 +27,7 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
     private static final int AT_ONCE = 16;
 
     /** Approximate length of the request cycle under skew. Odd, so that every connection sends every request. */
-    private static final int ASKED_IN_TURN = 501;
+    private static final int CYCLE_LENGTH = 501;
 
     /** Takes ownership of the cluster, and closes it on failure. */
     static Rig around(CountingCluster cluster, OverloadPlan plan, EventLoops loops, long generation)
@@ -41,7 +41,7 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
             return new Rig(
                     cluster,
                     client,
-                    OfferingProcess.start(addresses, OverloadPlan.CONNECTIONS, asked(plan), plan.deadline()));
+                    OfferingProcess.start(addresses, OverloadPlan.CONNECTIONS, requestCycle(plan), plan.deadline()));
         } catch (IOException | RuntimeException e) {
             client.close();
             cluster.close();
@@ -53,14 +53,14 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
     void pin() {
         String others = "1-" + (Pinning.PROCESSORS - 1);
         cluster.nodes().forEach(node -> {
-            Pinning.hold(node.pid(), "0");
+            Pinning.pin(node.pid(), "0");
             // JIT compilation takes half a core for a minute whenever the kind of load changes.
-            Pinning.holdCompilers(node.pid(), others);
+            Pinning.pinCompilers(node.pid(), others);
         });
-        Pinning.hold(offering.pid(), others);
-        Pinning.hold(ProcessHandle.current().pid(), others);
+        Pinning.pin(offering.pid(), others);
+        Pinning.pin(ProcessHandle.current().pid(), others);
         // Keep the generator from delaying this process's heartbeats, which would be blamed on the nodes.
-        Pinning.giveWay(offering.pid());
+        Pinning.lowerPriority(offering.pid());
     }
 
     @Override
@@ -72,7 +72,7 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
     }
 
     /** The cycle of tags to request. Each tag appears in proportion to its popularity. */
-    private static List<String> asked(OverloadPlan plan) {
+    private static List<String> requestCycle(OverloadPlan plan) {
         List<String> tags = tags();
         if (plan.skew() == 0) {
             return tags;
@@ -83,7 +83,7 @@ record Rig(CountingCluster cluster, RpcClient client, OfferingProcess offering) 
         double sum = Arrays.stream(parts).sum();
         List<String> asked = new ArrayList<>();
         for (int index = 0; index < tags.size(); index++) {
-            long times = Math.max(1, Math.round(ASKED_IN_TURN * parts[index] / sum));
+            long times = Math.max(1, Math.round(CYCLE_LENGTH * parts[index] / sum));
             for (long time = 0; time < times; time++) {
                 asked.add(tags.get(index));
             }

@@ -45,11 +45,11 @@ final class CostMeter {
             load(setup, operation, warmUp);
         }
         Histogram alone = oneAtATime(setup, operation, length);
-        Map<String, Long> countedBefore = cluster.counted();
+        Map<String, Long> countedBefore = cluster.counters();
         Duration cpuBefore = cpu();
         LoopOutcome outcome = load(setup, operation, length);
         Duration spent = cpu().minus(cpuBefore);
-        Map<String, Long> counted = cluster.counted();
+        Map<String, Long> counted = cluster.counters();
         // Calls in flight at the end used CPU but were not counted. On average they were half done.
         double calls = outcome.calls() + outcome.failures() + (double) inFlight() / 2;
         return new CostRow(

@@ -81,8 +81,8 @@ public final class ScaleBench {
 
     private void onCluster(Setup setup, EventLoops loops, Measuring measuring)
             throws IOException, InterruptedException {
-        schedule.tell("starting " + setup.nodes() + " nodes, k = " + setup.replicas());
-        List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
+        schedule.report("starting " + setup.nodes() + " nodes, k = " + setup.replicas());
+        List<String> jvm = new ArrayList<>(JavaProcess.NODE_JVM_FLAGS);
         jvm.add("-XX:MaxRAMPercentage=" + Math.max(2, 50 / setup.nodes()));
         Path own = folder.resolve("cluster-" + ++clusters);
         try (CountingCluster cluster = CountingCluster.start(setup.nodes(), setup.replicas(), jvm, own);

@@ -54,23 +54,24 @@ final class ScaleModel {
     }
 
     private int messages(ScaleOperation operation, Population population, int index, String coordinator) {
-        Set<String> told = new HashSet<>();
+        Set<String> recipients = new HashSet<>();
         switch (operation) {
             case REGISTER -> {
-                told.addAll(homes.owners(Population.id(index)));
-                told.addAll(owners.owners(Population.service(index).value()));
-                population.tags(index).forEach(tag -> told.addAll(owners.owners(tag)));
+                recipients.addAll(homes.owners(Population.id(index)));
+                recipients.addAll(owners.owners(Population.service(index).value()));
+                population.tags(index).forEach(tag -> recipients.addAll(owners.owners(tag)));
             }
-            case HEARTBEAT -> told.addAll(homes.owners(Population.id(index)));
-            case DISCOVER_ONE -> told.add(asked(population.tags(index).get(0), coordinator));
-            case DISCOVER_ALL -> population.tags(index).forEach(tag -> told.add(asked(tag, coordinator)));
+            case HEARTBEAT -> recipients.addAll(homes.owners(Population.id(index)));
+            case DISCOVER_ONE ->
+                recipients.add(firstOwner(population.tags(index).get(0), coordinator));
+            case DISCOVER_ALL -> population.tags(index).forEach(tag -> recipients.add(firstOwner(tag, coordinator)));
         }
-        told.remove(coordinator);
-        return told.size();
+        recipients.remove(coordinator);
+        return recipients.size();
     }
 
     /** The owner that is queried first: the coordinator itself if it is an owner. */
-    private String asked(String tag, String coordinator) {
+    private String firstOwner(String tag, String coordinator) {
         List<String> all = owners.owners(tag);
         return all.contains(coordinator) ? coordinator : all.get(0);
     }

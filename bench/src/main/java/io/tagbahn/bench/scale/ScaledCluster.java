@@ -38,7 +38,7 @@ final class ScaledCluster implements AutoCloseable {
     private static final int CALLS_PENDING_MAX = 8_192;
     private static final int FILL_IN_FLIGHT = 16;
     private static final int PAGE_ENTRIES = 100_000;
-    private static final int TOLD_EVERY = 10_000;
+    private static final int REPORT_EVERY = 10_000;
 
     private final CountingCluster cluster;
     private final List<RpcClient> clients = new ArrayList<>();
@@ -84,7 +84,7 @@ final class ScaledCluster implements AutoCloseable {
         fill(setup);
         List<CostRow> rows = new ArrayList<>();
         for (ScaleOperation operation : ScaleOperation.values()) {
-            schedule.tell(setup.nodes() + " nodes, k = " + setup.replicas() + ", " + setup.instances() + " x "
+            schedule.report(setup.nodes() + " nodes, k = " + setup.replicas() + ", " + setup.instances() + " x "
                     + setup.tagsPerInstance() + " tags: " + operation.label());
             Duration warmUp =
                     warm.add(operation) ? plan.warmUp() : plan.warmUp().dividedBy(3);
@@ -100,8 +100,8 @@ final class ScaledCluster implements AutoCloseable {
         LongAdder failures = new LongAdder();
         int from = registered;
         for (; registered < setup.instances(); registered++) {
-            if (registered % TOLD_EVERY == 0) {
-                schedule.tell(setup.nodes() + " nodes, registering " + setup.instances() + " instances");
+            if (registered % REPORT_EVERY == 0) {
+                schedule.report(setup.nodes() + " nodes, registering " + setup.instances() + " instances");
             }
             inFlight.acquire();
             int index = registered;
@@ -125,7 +125,7 @@ final class ScaledCluster implements AutoCloseable {
     }
 
     HeldRow held(Setup setup) throws IOException {
-        schedule.tell(setup.nodes() + " nodes: listing all entries");
+        schedule.report(setup.nodes() + " nodes: listing all entries");
         long residentBytes = 0;
         for (int node = 0; node < setup.nodes(); node++) {
             residentBytes = Math.max(residentBytes, cluster.residentBytes(node));
@@ -167,7 +167,7 @@ final class ScaledCluster implements AutoCloseable {
         fill(setup);
         List<BeatRow> rows = new ArrayList<>();
         for (Beating beating : ScalePlan.BEATINGS) {
-            schedule.tell(setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, "
+            schedule.report(setup.nodes() + " nodes: heartbeats of " + setup.instances() + " instances, "
                     + beating.leasesPerCall() + " per call over " + beating.connections() + " connections");
             double echoPercent = echoPercent(setup, beating);
             List<RpcClient> to =
@@ -239,7 +239,7 @@ final class ScaledCluster implements AutoCloseable {
     }
 
     private BeatRow idle(Setup setup) throws InterruptedException {
-        schedule.tell(setup.nodes() + " nodes: no heartbeats");
+        schedule.report(setup.nodes() + " nodes: no heartbeats");
         List<Duration> before = cluster.cpu();
         long startNanos = ticker.getAsLong();
         Thread.sleep(plan.beatLength().toMillis());

@@ -21,7 +21,7 @@ final class Schedule {
         this.progress = progress;
     }
 
-    void tell(String now) {
+    void report(String now) {
         progress.at(Math.min(SHARE_MAX, secondsDone / secondsExpected()), now);
     }
 

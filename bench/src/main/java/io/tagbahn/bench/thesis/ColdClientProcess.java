@@ -37,12 +37,12 @@ final class ColdClientProcess implements AutoCloseable {
     static ColdClientProcess start(List<Tag> tags, List<Experiment> experiments) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(Integer.toString(tags.size())));
         experiments.forEach(experiment -> arguments.add(experiment.name()));
-        JavaProcess process = JavaProcess.start(JavaProcess.AS_A_NODE, ColdClientProcess.class, arguments);
+        JavaProcess process = JavaProcess.start(JavaProcess.NODE_JVM_FLAGS, ColdClientProcess.class, arguments);
         try {
             for (Tag tag : tags) {
-                process.say(tag.spelling());
+                process.sendLine(tag.spelling());
             }
-            process.answer(READY);
+            process.readLine(READY);
             return new ColdClientProcess(process, experiments);
         } catch (IOException e) {
             process.kill();
@@ -52,10 +52,10 @@ final class ColdClientProcess implements AutoCloseable {
 
     /** Runs the experiments against a node and returns their times in nanoseconds, in order. */
     List<Long> run(HostPort node) throws IOException {
-        process.say(node.toString());
+        process.sendLine(node.toString());
         List<Long> nanos = new ArrayList<>();
         for (Experiment experiment : experiments) {
-            nanos.add(Long.valueOf(process.answer(experiment.name())));
+            nanos.add(Long.valueOf(process.readLine(experiment.name())));
         }
         return nanos;
     }

@@ -60,11 +60,11 @@ class OverloadReportTest {
         OverloadRow good = row(true, Manners.OBEDIENT, 2, 1_000);
         OverloadRow neverBack = row(false, Manners.OBEDIENT, 2, 100);
 
-        OverloadRow all = OverloadRow.together(List.of(good, neverBack, good));
+        OverloadRow all = OverloadRow.merge(List.of(good, neverBack, good));
 
         assertThat(all.goodPerSecond()).isEqualTo(700);
         assertThat(all.backMillis()).isEmpty();
-        assertThat(OverloadRow.together(List.of(good))).isEqualTo(good);
+        assertThat(OverloadRow.merge(List.of(good))).isEqualTo(good);
     }
 
     @Test

@@ -268,14 +268,14 @@ public final class DnsFuzz {
     private static boolean isAnswer(ByteBuffer answer, byte[] query) {
         int question = 12 + "books.service.tagbahn".length() + 2 + 4;
         byte[] address = {10, 0, 0, 1};
-        byte[] told = new byte[4];
+        byte[] returned = new byte[4];
         if (answer.remaining() < question + 16) {
             return false;
         }
-        answer.get(question + 12, told);
+        answer.get(question + 12, returned);
         byte[] asked = new byte[question - 12];
         answer.get(12, asked);
-        return Arrays.equals(told, address) && Arrays.equals(asked, Arrays.copyOfRange(query, 12, question));
+        return Arrays.equals(returned, address) && Arrays.equals(asked, Arrays.copyOfRange(query, 12, question));
     }
 
     private void checkConnection() throws IOException {

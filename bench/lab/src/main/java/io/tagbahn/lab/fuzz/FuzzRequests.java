@@ -73,16 +73,16 @@ final class FuzzRequests {
     byte[] next() {
         Request good = oneOf(GOOD);
         int part = random.nextInt(5);
-        String body = part <= 1 && !good.body().isEmpty() ? spoilt(good.body()) : good.body();
-        String target = part == 2 || (part <= 1 && body.isEmpty()) ? spoilt(good.target()) : good.target();
-        String header = part == 3 ? spoilt(oneOf(HEADERS)) : random.nextInt(4) == 0 ? oneOf(HEADERS) : "accept: */*";
+        String body = part <= 1 && !good.body().isEmpty() ? mutate(good.body()) : good.body();
+        String target = part == 2 || (part <= 1 && body.isEmpty()) ? mutate(good.target()) : good.target();
+        String header = part == 3 ? mutate(oneOf(HEADERS)) : random.nextInt(4) == 0 ? oneOf(HEADERS) : "accept: */*";
         String whole = "%s %s HTTP/1.1\r\nhost: localhost\r\ncontent-type: %s\r\ncontent-length: %d\r\n%s\r\n\r\n%s"
                 .formatted(good.method(), target, good.type(), body.length(), header, body);
-        byte[] bytes = (part == 4 ? spoilt(whole) : whole).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes = (part == 4 ? mutate(whole) : whole).getBytes(StandardCharsets.ISO_8859_1);
         return random.nextInt(20) == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length + 1)) : bytes;
     }
 
-    private String spoilt(String good) {
+    private String mutate(String good) {
         StringBuilder text = new StringBuilder(good);
         for (int left = 1 + random.nextInt(2); left > 0 && !text.isEmpty(); left--) {
             int at = random.nextInt(text.length());

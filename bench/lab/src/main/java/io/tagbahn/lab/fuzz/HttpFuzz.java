@@ -55,7 +55,7 @@ public final class HttpFuzz {
     private HttpFuzz(JavaProcess node) throws IOException {
         this.node = node;
         this.http =
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(asked(ClusteredNode.HTTP)));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(query(ClusteredNode.HTTP)));
     }
 
     public static void main(String[] args) throws Exception {
@@ -69,7 +69,7 @@ public final class HttpFuzz {
                         ClusteredNode.class,
                         List.of(folder.toString(), "http.listen=127.0.0.1:0"),
                         ProcessBuilder.Redirect.to(log.toFile()));
-                RegistryClient registry = RegistryClient.connect(node.answer("ready"))) {
+                RegistryClient registry = RegistryClient.connect(node.readLine("ready"))) {
             findings = new HttpFuzz(node).run(registry, requests, seed);
         }
         Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
@@ -83,9 +83,9 @@ public final class HttpFuzz {
         System.exit(findings.isEmpty() ? 0 : 1);
     }
 
-    private String asked(String question) throws IOException {
-        node.say(question);
-        return node.answer();
+    private String query(String command) throws IOException {
+        node.sendLine(command);
+        return node.readLine();
     }
 
     private List<String> run(RegistryClient registry, int requests, long seed) throws IOException {
@@ -93,7 +93,7 @@ public final class HttpFuzz {
                 .registered()
                 .toCompletableFuture()
                 .join();
-        long heapBefore = Long.parseLong(asked(ClusteredNode.HEAP));
+        long heapBefore = Long.parseLong(query(ClusteredNode.HEAP));
         SplittableRandom random = new SplittableRandom(seed);
         FuzzRequests hostile = new FuzzRequests(random);
         try (FuzzSocket sockets = new FuzzSocket(http, random)) {
@@ -136,8 +136,8 @@ public final class HttpFuzz {
 
     /** Checks the node while the stalled connections are still open. */
     private void judge(long heapBefore) throws IOException {
-        long heapAfter = Long.parseLong(asked(ClusteredNode.HEAP));
-        List<String> answers = Arrays.stream(asked(ClusteredNode.COUNTERS).split(" ", -1))
+        long heapAfter = Long.parseLong(query(ClusteredNode.HEAP));
+        List<String> answers = Arrays.stream(query(ClusteredNode.COUNTERS).split(" ", -1))
                 .filter(counter -> counter.startsWith("http.answers."))
                 .map(counter -> counter.substring("http.answers.".length()))
                 .toList();

@@ -50,7 +50,7 @@ final class BenchedNode implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(Integer.toString(threads), dataDirectory.toString()));
         settings.forEach((key, value) -> arguments.add(key + "=" + value));
         JavaProcess process = JavaProcess.start(jvmArguments, BenchedNode.class, arguments);
-        String[] ports = process.answer("ready").split(" ", -1);
+        String[] ports = process.readLine("ready").split(" ", -1);
         return new BenchedNode(process, loopback(Integer.parseInt(ports[0])), loopback(Integer.parseInt(ports[1])));
     }
 
@@ -64,8 +64,8 @@ final class BenchedNode implements AutoCloseable {
 
     /** Runs a garbage collection and returns the heap in use. */
     long heapBytes() throws IOException {
-        process.say("heap");
-        return Long.parseLong(process.answer());
+        process.sendLine("heap");
+        return Long.parseLong(process.readLine());
     }
 
     /** CPU time of the process, including JIT compilation; zero if the OS does not report it. */

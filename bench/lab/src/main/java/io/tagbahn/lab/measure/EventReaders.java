@@ -112,10 +112,10 @@ final class EventReaders implements AutoCloseable {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            ask(context);
+            sendRequest(context);
         }
 
-        private void ask(ChannelHandlerContext context) {
+        private void sendRequest(ChannelHandlerContext context) {
             String request =
                     "GET /v1/watch?tag=" + tag + " HTTP/1.1\r\nhost: localhost\r\naccept: text/event-stream\r\n\r\n";
             context.writeAndFlush(
@@ -127,7 +127,7 @@ final class EventReaders implements AutoCloseable {
             if (token.isEmpty()
                     && REFUSAL.matcher(bytes.toString(StandardCharsets.US_ASCII))
                             .lookingAt()) {
-                context.executor().schedule(() -> ask(context), 1, TimeUnit.SECONDS);
+                context.executor().schedule(() -> sendRequest(context), 1, TimeUnit.SECONDS);
             }
             while (bytes.isReadable()) {
                 if (!isBegun) {

@@ -147,12 +147,12 @@ public final class HttpStreams implements AutoCloseable {
     private HttpStreams(Map<String, String> options, JavaProcess node, EchoProcess echo) throws IOException {
         this.options = options;
         this.node = node;
-        HostPort address = HostPort.parse(node.answer("ready"));
+        HostPort address = HostPort.parse(node.readLine("ready"));
         changing = RpcClient.create(
                 rpcLoops, loopback(address.port()), RpcClientConfig.defaults(), new SplittableRandom(0));
         lookups = Lookups.start(address, changing, echo);
-        node.say(ClusteredNode.HTTP);
-        http = loopback(Integer.parseInt(node.answer()));
+        node.sendLine(ClusteredNode.HTTP);
+        http = loopback(Integer.parseInt(node.readLine()));
         for (int i = 0; i < number("--services", 20); i++) {
             services.add("service" + i);
         }
@@ -177,7 +177,7 @@ public final class HttpStreams implements AutoCloseable {
 
     private static JavaProcess node(Map<String, String> options) throws IOException {
         Path folder = Files.createTempDirectory("tagbahn-streams");
-        List<String> jvm = new ArrayList<>(JavaProcess.AS_A_NODE);
+        List<String> jvm = new ArrayList<>(JavaProcess.NODE_JVM_FLAGS);
         jvm.addAll(options.containsKey("--jvm") ? List.of(options.get("--jvm").split(" +", -1)) : List.of());
         List<String> arguments = new ArrayList<>(List.of(folder.toString(), "http.listen=127.0.0.1:0"));
         arguments.addAll(

@@ -95,8 +95,9 @@ public final class MeaningBench {
             options.put(args[i], args[i + 1]);
         }
         int replicas = Integer.parseInt(options.getOrDefault("--replicas", "3"));
-        List<String> jvm =
-                options.containsKey("--jvm") ? List.of(options.get("--jvm").split(" +", -1)) : JavaProcess.AS_A_NODE;
+        List<String> jvm = options.containsKey("--jvm")
+                ? List.of(options.get("--jvm").split(" +", -1))
+                : JavaProcess.NODE_JVM_FLAGS;
         Path folder = Files.createTempDirectory("meaning-bench");
         try (CountingCluster nodes = CountingCluster.start(NODES, replicas, jvm, folder)) {
             System.out.printf("%d nodes, replicas %d%n", NODES, replicas);
@@ -385,9 +386,9 @@ public final class MeaningBench {
         try (SemanticCopy copy = SemanticCopy.of(client)) {
             copy.awaitReady(DEADLINE);
             out.printf("copy of %,d tags after %.2f s%n", copy.size(), (System.nanoTime() - begun) / 1e9);
-            List<MatchQuery> held = queries(10).subList(0, 100);
+            List<MatchQuery> cached = queries(10).subList(0, 100);
             Histogram first = new Histogram(HOUR_NANOS, 3);
-            for (MatchQuery query : held) {
+            for (MatchQuery query : cached) {
                 long asked = System.nanoTime();
                 copy.discover(query);
                 first.recordValue(System.nanoTime() - asked);
@@ -395,7 +396,7 @@ public final class MeaningBench {
             Histogram again = new Histogram(HOUR_NANOS, 3);
             for (int i = 0; i < COPY_CALLS; i++) {
                 long asked = System.nanoTime();
-                copy.discover(held.get(i % held.size()));
+                copy.discover(cached.get(i % cached.size()));
                 again.recordValue(System.nanoTime() - asked);
             }
             out.printf("copy, first run of a query: %s%n", summary(first));

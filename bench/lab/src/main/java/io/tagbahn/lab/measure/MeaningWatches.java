@@ -64,13 +64,13 @@ final class MeaningWatches {
      *
      * @param perSecond changes per second
      * @param length the length of each phase: without and with watches
-     * @param meant the queries of the semantic half of the watches
+     * @param queries the queries of the semantic half of the watches
      * @param inTheEnd runs last, while the watches are still open
      */
-    void run(int watches, int perSecond, Duration length, List<MatchQuery> meant, MeaningBench.Work inTheEnd)
+    void run(int watches, int perSecond, Duration length, List<MatchQuery> queries, MeaningBench.Work inTheEnd)
             throws Exception {
         Histogram quiet = lookups(perSecond, length);
-        AtomicLong told = new AtomicLong();
+        AtomicLong notifications = new AtomicLong();
         AtomicBoolean over = new AtomicBoolean();
         List<RpcClient> clients = new ArrayList<>();
         for (int i = 0; i < CONNECTIONS; i++) {
@@ -79,22 +79,22 @@ final class MeaningWatches {
         for (int i = 0; i < watches; i++) {
             WatchTarget target = i % 2 == 0
                     ? WatchTarget.serviceTags(List.of("changing" + i % CHANGING))
-                    : WatchTarget.semantic(WireSemantics.toWire(meant.get(i % meant.size())));
-            poll(clients.get(i % clients.size()), target, Optional.empty(), told, over);
+                    : WatchTarget.semantic(WireSemantics.toWire(queries.get(i % queries.size())));
+            poll(clients.get(i % clients.size()), target, Optional.empty(), notifications, over);
         }
         TimeUnit.SECONDS.sleep(3);
-        told.set(0);
+        notifications.set(0);
         Histogram busy = lookups(perSecond, length);
         out.printf("lookups with %,d changes/s, without watches: %s%n", perSecond, MeaningBench.summary(quiet));
         out.printf("lookups with %,d changes/s, %,d watches:    %s%n", perSecond, watches, MeaningBench.summary(busy));
-        out.printf("watch notifications: %,.0f/s%n", told.get() / (double) length.toSeconds());
+        out.printf("watch notifications: %,.0f/s%n", notifications.get() / (double) length.toSeconds());
         inTheEnd.run();
         over.set(true);
         clients.forEach(RpcClient::close);
     }
 
     private static void poll(
-            RpcClient node, WatchTarget target, Optional<String> token, AtomicLong told, AtomicBoolean over) {
+            RpcClient node, WatchTarget target, Optional<String> token, AtomicLong notifications, AtomicBoolean over) {
         WatchQuery query = new WatchQuery(target).setWaitMillis(30_000);
         token.ifPresent(query::setToken);
         node.call("watch", new Discovery.watch_args(query), Discovery.watch_result::new, MeaningBench.DEADLINE)
@@ -102,8 +102,8 @@ final class MeaningWatches {
                     if (over.get() || error != null || result.getSuccess() == null) {
                         return;
                     }
-                    told.addAndGet(result.getSuccess().isChanged() ? 1 : 0);
-                    poll(node, target, Optional.of(result.getSuccess().getToken()), told, over);
+                    notifications.addAndGet(result.getSuccess().isChanged() ? 1 : 0);
+                    poll(node, target, Optional.of(result.getSuccess().getToken()), notifications, over);
                 });
     }
 
