@@ -203,7 +203,7 @@ record ClusterStartup(
                 loops,
                 InetSocketAddress.createUnresolved(address.host().toString(), address.port()),
                 links,
-                resources.keys().map(held -> held.connecting(Optional.of(member.id()))),
+                resources.keys().map(clusterKeys -> clusterKeys.connecting(Optional.of(member.id()))),
                 sources.random());
         return new PeerClient(
                 member.id(),

@@ -140,13 +140,14 @@ final class MemberPort implements AutoCloseable {
             int port = server.address().getPort();
             ClusterMember self = selfAt.apply(port);
             String cluster = config.cluster().name();
-            PacketCipher cipher = keys.<PacketCipher>map(held -> held.packets(sources.random(), sources.ticker()))
+            PacketCipher cipher = keys.<PacketCipher>map(
+                            clusterKeys -> clusterKeys.packets(sources.random(), sources.ticker()))
                     .orElseGet(() -> new PlainPackets(sources.ticker()));
             GossipClient others = new GossipClient(
                     loops,
                     cluster,
                     self.peerAddress(),
-                    keys.map(held -> held.connecting(Optional.empty())),
+                    keys.map(clusterKeys -> clusterKeys.connecting(Optional.empty())),
                     tls.map(ReloadingTls::seeking).orElseGet(SeedTls::plain),
                     tls.isPresent(),
                     sources.random());

@@ -151,7 +151,7 @@ public final class LocalStore implements AutoCloseable {
             store.setStatus(id, status, reason, now);
             log.info("status of instance {} overridden to {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
             T result = after.apply(now);
-            return persist(now).thenApply(kept -> result);
+            return persist(now).thenApply(done -> result);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
     }
