@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -72,8 +73,10 @@ public final class HttpFuzz {
                 RegistryClient registry = RegistryClient.connect(node.readLine("ready"))) {
             findings = new HttpFuzz(node).run(registry, requests, seed);
         }
+        // The node process logs in the default format of java.util.logging.
+        String errorPrefix = Level.SEVERE.getLocalizedName() + ": ";
         Files.readAllLines(log, StandardCharsets.ISO_8859_1).stream()
-                .filter(line -> line.contains(" ERROR "))
+                .filter(line -> line.startsWith(errorPrefix))
                 .forEach(findings::add);
         findings.stream().limit(20).forEach(finding -> System.out.println("problem: " + finding));
         System.out.println(
