@@ -64,7 +64,7 @@ public final class AffinityReport implements Report {
         return Map.of(
                 "latency",
                 new BarPlot(
-                                "Requests through five stages in two zones: mean, median (mark), 95th percentile (line)",
+                                "Latency of five stages in two zones: mean, median (mark), p95 (line)",
                                 "ms",
                                 groups,
                                 List.of(new Series("mean", bars)))
