@@ -192,14 +192,14 @@ public final class TokenCommand implements Callable<Integer> {
                 options.put(NodeSettings.DATA_DIR.key(), dataDirectory);
             }
             NodeConfig node = NodeConfigLoader.read(config, List.of(), options, environment);
-            Token.Made made = Token.bootstrap(Optional.ofNullable(ttl), Instant.now(), new SecureRandom());
+            Token.Created made = Token.bootstrap(Optional.ofNullable(ttl), Instant.now(), new SecureRandom());
             try {
                 TokenInbox.of(node.dataDirectory()).put(made.token());
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "cannot write the token to data directory " + node.dataDirectory() + ": " + e, e);
             }
-            destination.print(made.told(List.of()), environment);
+            destination.print(made.toNewToken(List.of()), environment);
             environment.printStatus("the token becomes valid within a second if a node is running on "
                     + node.dataDirectory() + ", otherwise when one starts");
             return ExitCode.DONE;

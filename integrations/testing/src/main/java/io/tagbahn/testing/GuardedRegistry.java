@@ -60,7 +60,7 @@ public final class GuardedRegistry implements AutoCloseable {
                 folder.resolve("node.key"),
                 "PRIVATE KEY",
                 keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded());
-        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(RegistryCluster.dataDirectory(folder, 0)).put(first.token());
         Map<String, String> settings = Map.of(
                 "access.mode",
@@ -74,7 +74,7 @@ public final class GuardedRegistry implements AutoCloseable {
         GuardedRegistry registry = new GuardedRegistry(
                 RegistryCluster.start(folder, 1, settings),
                 certificate,
-                first.told(List.of()).token());
+                first.toNewToken(List.of()).token());
         try {
             await().atMost(PATIENCE)
                     .ignoreExceptions()

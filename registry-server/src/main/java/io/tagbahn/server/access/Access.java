@@ -20,7 +20,7 @@ public final class Access {
     /** The id of a caller that presents an unrecognized token. */
     public static final String UNKNOWN = "unknown";
 
-    private static final Duration AGAIN = Duration.ofMillis(500);
+    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final AccessMode mode;
     private final boolean anonymousReads;
@@ -64,44 +64,44 @@ public final class Access {
      * @throws Unauthorized if the token is malformed, unknown, expired or revoked
      * @throws NotReady if the token is unknown and this node has not yet received the cluster's tokens
      */
-    public Principal caller(Optional<String> shown) {
+    public Principal caller(Optional<String> presented) {
         if (mode == AccessMode.OPEN) {
             return Principal.OPEN;
         }
-        if (shown.isEmpty() || shown.get().isEmpty()) {
+        if (presented.isEmpty() || presented.get().isEmpty()) {
             return anonymousReads ? Principal.READER : Principal.NOBODY;
         }
-        Optional<TokenText> text = TokenText.read(shown.get());
+        Optional<TokenText> text = TokenText.read(presented.get());
         if (text.isEmpty()) {
-            throw bad("malformed token: expected the format tgb_ID_SECRET");
+            throw badToken("malformed token: expected the format tgb_ID_SECRET");
         }
         Principal found = tokens.get().find(text.get().id());
         Token token = found == null ? null : found.token();
-        if (found == null || token == null || !token.is(text.get())) {
+        if (found == null || token == null || !token.matches(text.get())) {
             if (!knowsTokens.getAsBoolean()) {
-                throw new NotReady("node is still loading the cluster's tokens", Optional.of(AGAIN));
+                throw new NotReady("node is still loading the cluster's tokens", Optional.of(RETRY_AFTER));
             }
-            throw bad("unknown token");
+            throw badToken("unknown token");
         }
-        String ended = ended(token, clock.instant());
-        if (ended != null) {
-            throw bad(ended);
+        String invalidReason = invalidReason(token, clock.instant());
+        if (invalidReason != null) {
+            throw badToken(invalidReason);
         }
         return found;
     }
 
     /** Returns the caller id for the audit log: the id of the presented token, even if it is expired or revoked. */
-    public String holder(Optional<String> shown) {
-        if (mode == AccessMode.OPEN || shown.isEmpty() || shown.get().isEmpty()) {
-            return caller(shown).id();
+    public String holder(Optional<String> presented) {
+        if (mode == AccessMode.OPEN || presented.isEmpty() || presented.get().isEmpty()) {
+            return caller(presented).id();
         }
-        return TokenText.read(shown.get())
-                .flatMap(text -> tokens.get().token(text.id()).filter(token -> token.is(text)))
+        return TokenText.read(presented.get())
+                .flatMap(text -> tokens.get().token(text.id()).filter(token -> token.matches(text)))
                 .map(Token::id)
                 .orElse(UNKNOWN);
     }
 
-    private static @Nullable String ended(Token token, Instant now) {
+    private static @Nullable String invalidReason(Token token, Instant now) {
         if (token.info().revoked().isPresent()) {
             return token + " was revoked at " + token.info().revoked().get();
         }
@@ -121,13 +121,13 @@ public final class Access {
         }
         Principal now = tokens.get().find(caller.id());
         Token token = now == null ? null : now.token();
-        String ended = token == null ? "token no longer exists" : ended(token, clock.instant());
-        if (ended != null) {
-            throw bad(ended);
+        String invalidReason = token == null ? "token no longer exists" : invalidReason(token, clock.instant());
+        if (invalidReason != null) {
+            throw badToken(invalidReason);
         }
     }
 
-    private static Unauthorized bad(String why) {
+    private static Unauthorized badToken(String why) {
         return new Unauthorized(Unauthorized.Reason.BAD_TOKEN, why);
     }
 }

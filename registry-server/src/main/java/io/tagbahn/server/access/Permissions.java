@@ -36,41 +36,41 @@ public final class Permissions {
     /** Requires any valid token. Covers the information that clients need to discover the nodes. */
     public static final Permission ANY_TOKEN = (caller, closure) -> {
         if (caller.isNobody()) {
-            throw caller.refusal("has no scopes");
+            throw caller.denial("has no scopes");
         }
     };
 
     /** Permits reading data that token limits do not apply to. */
-    public static final Permission READ = (caller, closure) -> caller.need(Scope.READ);
+    public static final Permission READ = (caller, closure) -> caller.require(Scope.READ);
 
     /** Permits reading ontologies. */
     public static final Permission READ_ONTOLOGIES = (caller, closure) -> {
         if (!caller.has(Scope.ONTOLOGY)) {
-            caller.need(Scope.READ);
+            caller.require(Scope.READ);
         }
     };
 
     /** Permits renewing leases. */
-    public static final Permission REGISTER = (caller, closure) -> caller.need(Scope.REGISTER);
+    public static final Permission REGISTER = (caller, closure) -> caller.require(Scope.REGISTER);
 
-    /** Permits deregistering. {@link #touch} checks the specific instance. */
+    /** Permits deregistering. {@link #modify} checks the specific instance. */
     public static final Permission DEREGISTER = (caller, closure) -> {
         if (!caller.has(Scope.OPERATE)) {
-            caller.need(Scope.REGISTER);
+            caller.require(Scope.REGISTER);
         }
     };
 
-    /** Permits overriding a status. {@link #touch} checks the specific instance. */
-    public static final Permission OPERATE = (caller, closure) -> caller.need(Scope.OPERATE);
+    /** Permits overriding a status. {@link #modify} checks the specific instance. */
+    public static final Permission OPERATE = (caller, closure) -> caller.require(Scope.OPERATE);
 
     /** Permits changing ontologies. */
-    public static final Permission CHANGE_ONTOLOGIES = (caller, closure) -> caller.need(Scope.ONTOLOGY);
+    public static final Permission CHANGE_ONTOLOGIES = (caller, closure) -> caller.require(Scope.ONTOLOGY);
 
     /** Permits creating, listing and revoking tokens. */
     public static final Permission MANAGE_TOKENS = (caller, closure) -> {
-        caller.need(Scope.OPERATE);
+        caller.require(Scope.OPERATE);
         if (!caller.isUnlimited()) {
-            throw caller.refusal("may not manage tokens: it is limited");
+            throw caller.denial("may not manage tokens: it is limited");
         }
     };
 
@@ -83,10 +83,10 @@ public final class Permissions {
      */
     public static Permission readAll(String what) {
         return (caller, closure) -> {
-            caller.need(Scope.READ);
+            caller.require(Scope.READ);
             if (!caller.isUnlimited()) {
-                throw caller.refusal(
-                        "is limited" + of(caller.limits()) + ", and " + what + " cannot be filtered by these limits");
+                throw caller.denial("is limited" + describe(caller.limits()) + ", and " + what
+                        + " cannot be filtered by these limits");
             }
         };
     }
@@ -94,32 +94,33 @@ public final class Permissions {
     /** Permits looking up a service by name. */
     public static Permission readName(String name) {
         return (caller, closure) -> {
-            caller.need(Scope.READ);
+            caller.require(Scope.READ);
             if (!caller.isUnlimited()
-                    && !TokenReach.holdsName(caller.limits(), name)
+                    && !TokenReach.coversName(caller.limits(), name)
                     && !isTagWithin(caller.limits(), name, closure)) {
-                throw caller.refusal("may not read '" + shown(name) + "': it is limited" + of(caller.limits()));
+                throw caller.denial(
+                        "may not read '" + abbreviate(name) + "': it is limited" + describe(caller.limits()));
             }
         };
     }
 
     /** Names and tags share one key space, so a lookup of a name that is spelled like an IRI also finds that tag. */
     private static boolean isTagWithin(TokenLimits limits, String name, Supplier<Closure> closure) {
-        return limits.isOfTags() && new TokenReach(limits, closure.get()).holds(Tag.parse(name));
+        return limits.isOfTags() && new TokenReach(limits, closure.get()).covers(Tag.parse(name));
     }
 
     /** Permits looking up the given tags by exact match. */
     public static Permission readTags(String field, List<String> tags) {
         return (caller, closure) -> {
-            caller.need(Scope.READ);
+            caller.require(Scope.READ);
             if (caller.isUnlimited()) {
                 return;
             }
             TokenReach reach = new TokenReach(caller.limits(), closure.get());
             for (int i = 0; i < tags.size(); i++) {
                 if (!reach.reads(Tag.parse(tags.get(i)))) {
-                    throw caller.refusal("may not read " + field + "[" + i + "] " + shown(tags.get(i))
-                            + ": it is limited" + of(caller.limits()));
+                    throw caller.denial("may not read " + field + "[" + i + "] " + abbreviate(tags.get(i))
+                            + ": it is limited" + describe(caller.limits()));
                 }
             }
         };
@@ -128,10 +129,10 @@ public final class Permissions {
     /** Permits a semantic query. */
     public static Permission readPattern(TagPattern pattern) {
         return (caller, closure) -> {
-            caller.need(Scope.READ);
-            if (!caller.isUnlimited() && !new TokenReach(caller.limits(), closure.get()).holds(pattern)) {
-                throw caller.refusal(
-                        "may not query " + shown(pattern.spelling()) + ": it is limited" + of(caller.limits()));
+            caller.require(Scope.READ);
+            if (!caller.isUnlimited() && !new TokenReach(caller.limits(), closure.get()).covers(pattern)) {
+                throw caller.denial("may not query " + abbreviate(pattern.spelling()) + ": it is limited"
+                        + describe(caller.limits()));
             }
         };
     }
@@ -141,40 +142,41 @@ public final class Permissions {
         return register(instance, tags, true);
     }
 
-    /** Permits adding tags to an instance or removing them. {@link #touch} checks the stored registration. */
+    /** Permits adding tags to an instance or removing them. {@link #modify} checks the stored registration. */
     public static Permission amend(Instance instance, List<Tag> tags) {
         return register(instance, tags, false);
     }
 
     private static Permission register(Instance instance, List<Tag> tags, boolean areAll) {
         return (caller, closure) -> {
-            caller.need(Scope.REGISTER);
+            caller.require(Scope.REGISTER);
             if (isForeign(caller, instance.id())) {
-                throw caller.refusal("may not register the id '" + instance.id()
-                        + "', which has the form of another service's default id: it is limited" + of(caller.limits()));
+                throw caller.denial("may not register the id '" + instance.id()
+                        + "', which has the form of another service's default id: it is limited"
+                        + describe(caller.limits()));
             }
             if (!caller.isUnlimited()) {
                 outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
-                    throw caller.refusal("may not register " + what + ": it is limited" + of(caller.limits()));
+                    throw caller.denial("may not register " + what + ": it is limited" + describe(caller.limits()));
                 });
             }
         };
     }
 
     /** Permits modifying or removing a stored registration. */
-    public static Permission touch(Instance stored, List<String> entries) {
+    public static Permission modify(Instance stored, List<String> entries) {
         return (caller, closure) -> {
             // Do not name the offending entry: this caller may not read it.
             if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
                     .isPresent()) {
-                throw caller.refusal(
-                        "may not modify instance " + stored.id() + ": it is limited" + of(caller.limits()));
+                throw caller.denial(
+                        "may not modify instance " + stored.id() + ": it is limited" + describe(caller.limits()));
             }
         };
     }
 
     /** Requires that a registration is still within the caller's limits after the given tags are removed. */
-    public static Permission leave(Instance stored, List<String> entries, List<Tag> removed) {
+    public static Permission removeTags(Instance stored, List<String> entries, List<Tag> removed) {
         Set<Tag> gone = new HashSet<>(removed);
         return register(
                 stored,
@@ -189,23 +191,23 @@ public final class Permissions {
             Principal caller, Instance instance, List<Tag> tags, boolean areAll, Supplier<Closure> closure) {
         TokenLimits limits = caller.limits();
         String name = instance.serviceName().value();
-        if (limits.isOfNames() && !TokenReach.holdsName(limits, name)) {
-            return Optional.of("'" + shown(name) + "'");
+        if (limits.isOfNames() && !TokenReach.coversName(limits, name)) {
+            return Optional.of("'" + abbreviate(name) + "'");
         }
         TokenReach reach = new TokenReach(limits, closure.get());
         Tag asTag = Tag.parse(name);
-        if (!(asTag instanceof ServiceName) && limits.isOfTags() && !reach.holds(asTag)) {
-            return Optional.of("'" + shown(name) + "', which is also a tag");
+        if (!(asTag instanceof ServiceName) && limits.isOfTags() && !reach.covers(asTag)) {
+            return Optional.of("'" + abbreviate(name) + "', which is also a tag");
         }
         for (Tag tag : tags) {
-            boolean isWithin = limits.isOfTags() ? reach.holds(tag) : !TokenReach.isLikeAName(tag) || reach.reads(tag);
+            boolean isWithin = limits.isOfTags() ? reach.covers(tag) : !TokenReach.isNameLike(tag) || reach.reads(tag);
             if (!isWithin && !tag.equals(instance.serviceName())) {
-                return Optional.of(shown(tag.spelling()));
+                return Optional.of(abbreviate(tag.spelling()));
             }
         }
         boolean isAnchored =
-                limits.isOfNames() || reach.holds(asTag) || tags.stream().anyMatch(reach::holds);
-        return isAnchored || !areAll ? Optional.empty() : Optional.of("'" + shown(name) + "' without a tag");
+                limits.isOfNames() || reach.covers(asTag) || tags.stream().anyMatch(reach::covers);
+        return isAnchored || !areAll ? Optional.empty() : Optional.of("'" + abbreviate(name) + "' without a tag");
     }
 
     /**
@@ -214,7 +216,9 @@ public final class Permissions {
      */
     public static boolean isForeign(Principal caller, InstanceId id) {
         Matcher usual = USUAL_ID.matcher(id.value());
-        return caller.limits().isOfNames() && usual.matches() && !TokenReach.holdsName(caller.limits(), usual.group(1));
+        return caller.limits().isOfNames()
+                && usual.matches()
+                && !TokenReach.coversName(caller.limits(), usual.group(1));
     }
 
     /** Returns whether a caller may see an entry (a tag or a service name) in a listing. */
@@ -223,7 +227,7 @@ public final class Permissions {
     }
 
     /** Describes the limits as a phrase that follows the word "limited" in a message. */
-    public static String of(TokenLimits limits) {
+    public static String describe(TokenLimits limits) {
         StringBuilder text = new StringBuilder();
         add(text, " to names", limits.names());
         add(text, " to names starting with", limits.namePrefixes());
@@ -234,11 +238,11 @@ public final class Permissions {
 
     private static void add(StringBuilder text, String kind, List<?> limits) {
         if (!limits.isEmpty()) {
-            text.append(text.length() == 0 ? "" : ",").append(kind).append(' ').append(shown(limits.toString()));
+            text.append(text.length() == 0 ? "" : ",").append(kind).append(' ').append(abbreviate(limits.toString()));
         }
     }
 
-    private static String shown(String text) {
+    private static String abbreviate(String text) {
         return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
     }
 }

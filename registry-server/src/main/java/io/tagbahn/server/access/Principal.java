@@ -70,9 +70,9 @@ public final class Principal {
     }
 
     /** @throws Unauthorized if the caller lacks the scope */
-    public void need(Scope scope) {
+    public void require(Scope scope) {
         if (!scopes.contains(scope)) {
-            throw refusal("may not " + verb(scope) + ": its scopes are "
+            throw denial("may not " + verb(scope) + ": its scopes are "
                     + scopes.stream().sorted().toList());
         }
     }
@@ -85,7 +85,7 @@ public final class Principal {
     }
 
     /** @param why the rest of the message, after "token ID" */
-    Unauthorized refusal(String why) {
+    Unauthorized denial(String why) {
         return token == null
                 ? new Unauthorized(Unauthorized.Reason.NO_TOKEN, "this request requires a token, but none was provided")
                 : new Unauthorized(Unauthorized.Reason.NOT_ALLOWED, "token " + id + " " + why);

@@ -45,9 +45,9 @@ public final class Token {
     }
 
     /** A newly created token and its secret text, which is returned only once. */
-    public record Made(Token token, TokenText text) {
+    public record Created(Token token, TokenText text) {
 
-        public NewToken told(List<String> warnings) {
+        public NewToken toNewToken(List<String> warnings) {
             return new NewToken(text.reveal(), token.info(), warnings);
         }
     }
@@ -58,8 +58,8 @@ public final class Token {
      * @param by id of the token that requested the creation
      * @param random a cryptographically strong random source
      */
-    public static Made make(TokenRequest request, String by, Instant now, RandomGenerator random) {
-        TokenText text = TokenText.fresh(random);
+    public static Created create(TokenRequest request, String by, Instant now, RandomGenerator random) {
+        TokenText text = TokenText.generate(random);
         Instant created = Instant.ofEpochMilli(now.toEpochMilli());
         TokenInfo info = new TokenInfo(
                 text.id(),
@@ -70,14 +70,14 @@ public final class Token {
                 request.ttl().map(created::plus),
                 Optional.empty(),
                 request.note());
-        return new Made(new Token(info, text.hash()), text);
+        return new Created(new Token(info, text.hash()), text);
     }
 
     /**
      * Creates a bootstrap token with all scopes and no limits, which the first operator uses to create other tokens.
      */
-    public static Made bootstrap(Optional<Duration> ttl, Instant now, RandomGenerator random) {
-        return make(
+    public static Created bootstrap(Optional<Duration> ttl, Instant now, RandomGenerator random) {
+        return create(
                 new TokenRequest(ALL_SCOPES, TokenLimits.NONE, ttl, Optional.of("first operator")),
                 BOOTSTRAP,
                 now,
@@ -98,7 +98,7 @@ public final class Token {
     }
 
     /** Returns whether the text belongs to this token. Compares in constant time. */
-    boolean is(TokenText text) {
+    boolean matches(TokenText text) {
         return MessageDigest.isEqual(hash, text.hash());
     }
 
@@ -112,7 +112,7 @@ public final class Token {
     }
 
     /** Merges two versions of the same token. A revoked version wins, and all nodes choose the same one. */
-    Token orElse(Token other) {
+    Token merge(Token other) {
         boolean revoked = info.revoked().isPresent();
         boolean otherRevoked = other.info.revoked().isPresent();
         if (revoked != otherRevoked) {

@@ -32,30 +32,30 @@ final class TokenReach {
         this.closure = closure;
     }
 
-    static boolean holdsName(TokenLimits limits, String name) {
+    static boolean coversName(TokenLimits limits, String name) {
         return limits.names().contains(name) || limits.namePrefixes().stream().anyMatch(name::startsWith);
     }
 
     /** Returns whether a tag is within the limits. */
-    boolean holds(Tag tag) {
+    boolean covers(Tag tag) {
         if (tag instanceof ServiceName name) {
-            return holdsName(limits, name.value()) || beginsOne(name.value());
+            return coversName(limits, name.value()) || hasTagPrefix(name.value());
         } else if (tag instanceof Iri iri) {
-            return holdsTerm(iri);
+            return coversTerm(iri);
         }
         Statement statement = (Statement) tag;
-        return holdsStatement(statement);
+        return coversStatement(statement);
     }
 
     /** Returns whether a tag may be looked up, either as a tag or as a service name that contains a colon. */
     boolean reads(Tag tag) {
-        return holds(tag)
+        return covers(tag)
                 || limits.names().contains(tag.spelling())
-                || (isLikeAName(tag) && holdsName(limits, tag.spelling()));
+                || (isNameLike(tag) && coversName(limits, tag.spelling()));
     }
 
     /** Returns whether a tag is a plain name, or parses as an IRI only because of a colon, like {@code payments:v1}. */
-    static boolean isLikeAName(Tag tag) {
+    static boolean isNameLike(Tag tag) {
         return tag instanceof ServiceName
                 || (tag instanceof Iri iri
                         && !iri.value().contains("://")
@@ -63,42 +63,42 @@ final class TokenReach {
     }
 
     /** Returns whether everything that a query can match is within the limits. */
-    boolean holds(TagPattern pattern) {
+    boolean covers(TagPattern pattern) {
         if (pattern instanceof TagPattern.Concept concept) {
-            return holdsTerm(concept.concept());
+            return coversTerm(concept.concept());
         }
         TagPattern.Shape shape = (TagPattern.Shape) pattern;
-        return shape.subject().filter(this::holdsTerm).isPresent();
+        return shape.subject().filter(this::coversTerm).isPresent();
     }
 
     /** A tag prefix covers the subject of a statement. It covers the object only if it extends into the object. */
-    private boolean holdsStatement(Statement statement) {
+    private boolean coversStatement(Statement statement) {
         String spelling = statement.spelling();
         Iri subject = statement.subject();
-        boolean holdsSubject = beginsOne(spelling) || holdsTerm(subject);
+        boolean coversSubject = hasTagPrefix(spelling) || coversTerm(subject);
         if (!(statement.object() instanceof Iri object)) {
-            return holdsSubject;
+            return coversSubject;
         }
         int objectAt = spelling.lastIndexOf('<') + 1;
-        boolean holdsObject = holdsTerm(object)
+        boolean coversObject = coversTerm(object)
                 || limits.tagPrefixes().stream()
                         .anyMatch(prefix -> prefix.length() > objectAt && spelling.startsWith(prefix));
         if (statement.predicate().equals(Statement.RDF_TYPE)) {
-            return holdsObject && (holdsSubject || subject.equals(ANYTHING) || closure.isUnder(object, subject));
+            return coversObject && (coversSubject || subject.equals(ANYTHING) || closure.isUnder(object, subject));
         }
-        return holdsSubject && (holdsObject || !closure.answersExchanged(statement.predicate()));
+        return coversSubject && (coversObject || !closure.answersExchanged(statement.predicate()));
     }
 
-    private boolean holdsTerm(Iri term) {
+    private boolean coversTerm(Iri term) {
         for (Iri concept : limits.concepts()) {
             if (closure.isUnder(term, concept)) {
                 return true;
             }
         }
-        return beginsOne(term.value());
+        return hasTagPrefix(term.value());
     }
 
-    private boolean beginsOne(String text) {
+    private boolean hasTagPrefix(String text) {
         for (String prefix : limits.tagPrefixes()) {
             if (text.startsWith(prefix)) {
                 return true;

@@ -24,7 +24,7 @@ public final class TokenSet {
      * How long revoked and expired tokens are retained. A node that rejoins with its old files after a longer absence
      * would resurrect a revoked token.
      */
-    public static final Duration REMEMBERED = Duration.ofDays(90);
+    public static final Duration RETENTION = Duration.ofDays(90);
 
     public static final TokenSet EMPTY = new TokenSet(new TreeMap<>());
 
@@ -69,10 +69,10 @@ public final class TokenSet {
     }
 
     /** Returns a page of the tokens whose ids sort after {@code id}. */
-    public List<Token> after(String id, int most) {
+    public List<Token> after(String id, int max) {
         List<Token> page = new ArrayList<>();
         for (Token token : tokens.tailMap(id, false).values()) {
-            if (page.size() == most) {
+            if (page.size() == max) {
                 break;
             }
             page.add(token);
@@ -86,9 +86,9 @@ public final class TokenSet {
         boolean changed = false;
         for (Token other : others) {
             Token known = next.get(other.id());
-            Token stands = known == null ? other : known.orElse(other);
-            if (known == null || !stands.equals(known)) {
-                next.put(other.id(), stands);
+            Token winner = known == null ? other : known.merge(other);
+            if (known == null || !winner.equals(known)) {
+                next.put(other.id(), winner);
                 changed = true;
             }
         }
@@ -96,9 +96,9 @@ public final class TokenSet {
     }
 
     /** Removes the tokens whose retention period has passed. Returns this set if there are none. */
-    public TokenSet without(Instant now) {
+    public TokenSet purge(Instant now) {
         TreeMap<String, Token> next = new TreeMap<>(tokens);
-        next.values().removeIf(token -> isForgettable(token, now));
+        next.values().removeIf(token -> isPurgeable(token, now));
         return next.size() < tokens.size() ? new TokenSet(next) : this;
     }
 
@@ -106,8 +106,8 @@ public final class TokenSet {
      * Returns whether a token's retention period has passed. Also applied to tokens received from other nodes, so that
      * replication does not restore a purged token.
      */
-    public static boolean isForgettable(Token token, Instant now) {
-        Instant before = now.minus(REMEMBERED);
+    public static boolean isPurgeable(Token token, Instant now) {
+        Instant before = now.minus(RETENTION);
         return token.info().expires().filter(before::isAfter).isPresent()
                 || token.info().revoked().filter(before::isAfter).isPresent();
     }

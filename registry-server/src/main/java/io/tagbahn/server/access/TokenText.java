@@ -17,10 +17,10 @@ import java.util.random.RandomGenerator;
  */
 public final class TokenText {
 
-    private static final String MARK = "tgb_";
+    private static final String PREFIX = "tgb_";
     private static final int ID_CHARS = 10;
     private static final int SECRET_CHARS = 32;
-    private static final int ID_END = MARK.length() + ID_CHARS;
+    private static final int ID_END = PREFIX.length() + ID_CHARS;
     private static final int CHARS = ID_END + 1 + SECRET_CHARS;
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
@@ -33,8 +33,8 @@ public final class TokenText {
     }
 
     /** @param random a cryptographically strong random source */
-    public static TokenText fresh(RandomGenerator random) {
-        StringBuilder text = new StringBuilder(MARK);
+    public static TokenText generate(RandomGenerator random) {
+        StringBuilder text = new StringBuilder(PREFIX);
         append(text, ID_CHARS, random);
         append(text.append('_'), SECRET_CHARS, random);
         return new TokenText(text.toString());
@@ -49,20 +49,20 @@ public final class TokenText {
     }
 
     /** Parses the text that a caller presents. Returns empty if it is malformed. */
-    public static Optional<TokenText> read(String shown) {
-        if (shown.length() != CHARS || !shown.startsWith(MARK) || shown.charAt(ID_END) != '_') {
+    public static Optional<TokenText> read(String presented) {
+        if (presented.length() != CHARS || !presented.startsWith(PREFIX) || presented.charAt(ID_END) != '_') {
             return Optional.empty();
         }
-        for (int i = MARK.length(); i < CHARS; i++) {
-            if (i != ID_END && ALPHABET.indexOf(shown.charAt(i)) < 0) {
+        for (int i = PREFIX.length(); i < CHARS; i++) {
+            if (i != ID_END && ALPHABET.indexOf(presented.charAt(i)) < 0) {
                 return Optional.empty();
             }
         }
-        return Optional.of(new TokenText(shown));
+        return Optional.of(new TokenText(presented));
     }
 
     public String id() {
-        return text.substring(MARK.length(), ID_END);
+        return text.substring(PREFIX.length(), ID_END);
     }
 
     /** Returns whether a string is a well-formed token id. */
@@ -90,6 +90,6 @@ public final class TokenText {
     /** Omits the secret. */
     @Override
     public String toString() {
-        return MARK + id() + "_...";
+        return PREFIX + id() + "_...";
     }
 }

@@ -18,44 +18,44 @@ import java.time.Duration;
 public final class AdaptiveConcurrencyLimit {
 
     static final int LIMIT_MIN = 64;
-    private static final int LIMIT_FIRST = 1_024;
+    private static final int LIMIT_INITIAL = 1_024;
     private static final long WINDOW_NANOS = 100_000_000;
     private static final int ENDED_MIN = 20;
     private static final double TOLERANCE = 2;
     private static final double SLOWER_WEIGHT = 0.005;
     private static final double SHEDDABLE_PART = 0.8;
 
-    private final int most;
+    private final int limitMax;
     private final long fastNanos;
     private double limit;
     private int waiting;
     /** The fraction of the limit in use. Volatile because every call reads it without the lock. */
     private volatile double used;
 
-    private int waitingMost;
+    private int waitingPeak;
     private long windowNanos;
     private boolean begun;
-    private long tookNanos;
+    private long latencySumNanos;
     private int ended;
-    private double usualNanos;
+    private double baselineNanos;
 
     /**
      * Creates a limit.
      *
-     * @param most upper bound for the limit
+     * @param limitMax upper bound for the limit
      * @param fast a mean latency up to this value never reduces the limit, regardless of the baseline
      */
-    public AdaptiveConcurrencyLimit(int most, Duration fast) {
-        if (most < 1) {
-            throw new IllegalArgumentException("maximum limit must be at least 1, got " + most);
+    public AdaptiveConcurrencyLimit(int limitMax, Duration fast) {
+        if (limitMax < 1) {
+            throw new IllegalArgumentException("maximum limit must be at least 1, got " + limitMax);
         }
-        this.most = most;
+        this.limitMax = limitMax;
         this.fastNanos = fast.toNanos();
-        this.limit = Math.min(most, LIMIT_FIRST);
+        this.limit = Math.min(limitMax, LIMIT_INITIAL);
     }
 
     /** Returns whether there is capacity for another call of this criticality. */
-    public boolean hasRoom(Criticality criticality) {
+    public boolean hasCapacity(Criticality criticality) {
         return used < (criticality == Criticality.SHEDDABLE ? SHEDDABLE_PART : 1);
     }
 
@@ -63,13 +63,13 @@ public final class AdaptiveConcurrencyLimit {
     public synchronized void begin() {
         waiting++;
         used = waiting / limit;
-        waitingMost = Math.max(waitingMost, waiting);
+        waitingPeak = Math.max(waitingPeak, waiting);
     }
 
     /** Records that a call finished waiting, and its latency in nanoseconds. */
-    public synchronized void end(long took, long nowNanos) {
+    public synchronized void end(long latencyNanos, long nowNanos) {
         waiting--;
-        tookNanos += took;
+        latencySumNanos += latencyNanos;
         ended++;
         if (!begun) {
             begun = true;
@@ -82,24 +82,24 @@ public final class AdaptiveConcurrencyLimit {
     }
 
     private void closeWindow(long nowNanos) {
-        double meanNanos = (double) tookNanos / ended;
-        if (usualNanos == 0 || meanNanos < usualNanos) {
-            usualNanos = meanNanos;
+        double meanNanos = (double) latencySumNanos / ended;
+        if (baselineNanos == 0 || meanNanos < baselineNanos) {
+            baselineNanos = meanNanos;
         } else {
-            usualNanos += SLOWER_WEIGHT * (meanNanos - usualNanos);
+            baselineNanos += SLOWER_WEIGHT * (meanNanos - baselineNanos);
         }
-        double bearable = Math.max(TOLERANCE * usualNanos, (double) fastNanos);
-        if (meanNanos > bearable) {
-            limit *= Math.max(0.5, bearable / meanNanos);
-        } else if (waitingMost > limit / 2) {
+        double toleratedNanos = Math.max(TOLERANCE * baselineNanos, (double) fastNanos);
+        if (meanNanos > toleratedNanos) {
+            limit *= Math.max(0.5, toleratedNanos / meanNanos);
+        } else if (waitingPeak > limit / 2) {
             // Recover quickly after a brief latency spike has reduced the limit.
-            limit += meanNanos <= bearable / 4 ? limit / 2 : Math.sqrt(limit);
+            limit += meanNanos <= toleratedNanos / 4 ? limit / 2 : Math.sqrt(limit);
         }
-        limit = Math.max(Math.min(LIMIT_MIN, most), Math.min(most, limit));
+        limit = Math.max(Math.min(LIMIT_MIN, limitMax), Math.min(limitMax, limit));
         windowNanos = nowNanos;
-        tookNanos = 0;
+        latencySumNanos = 0;
         ended = 0;
-        waitingMost = waiting;
+        waitingPeak = waiting;
     }
 
     /** Returns the current limit. */

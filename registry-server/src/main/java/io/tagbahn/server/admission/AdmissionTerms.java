@@ -32,7 +32,7 @@ public record AdmissionTerms(
 
     /** Returns the mean latency of calls to other nodes that is always acceptable. */
     public Duration fast(Criticality criticality) {
-        return criticality == Criticality.CRITICAL ? Duration.ofNanos(delayNanosBorne(criticality)) : FAST;
+        return criticality == Criticality.CRITICAL ? Duration.ofNanos(delayNanosTolerated(criticality)) : FAST;
     }
 
     /** Returns the maximum queueing delay of a call. */
@@ -49,12 +49,12 @@ public record AdmissionTerms(
         return switch (criticality) {
             case SHEDDABLE -> delayTarget.toNanos() / 2;
             case NORMAL -> delayTarget.toNanos();
-            case CRITICAL -> Math.max(delayTarget.toNanos(), delayNanosBorne(criticality));
+            case CRITICAL -> Math.max(delayTarget.toNanos(), delayNanosTolerated(criticality));
         };
     }
 
     /** Returns the mean queueing delay up to which no call of this criticality is shed. */
-    long delayNanosBorne(Criticality criticality) {
+    long delayNanosTolerated(Criticality criticality) {
         return criticality == Criticality.CRITICAL ? criticalDelayMax.toNanos() / 4 : 0;
     }
 }

@@ -24,7 +24,7 @@ public final class CallerQuotas {
     /** Draw 20% more than was used, so that a caller whose rate grows is not throttled between rounds. */
     private static final double AHEAD = 1.2;
 
-    private final QuotaTerms terms;
+    private final QuotaTerms config;
     private final Map<String, Share> shares = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Share> eldest) {
@@ -35,18 +35,18 @@ public final class CallerQuotas {
 
     private static final class Share {
         private double calls;
-        private long asked;
-        private long answeredNanos;
+        private long attempts;
+        private long grantedNanos;
         private long usedNanos;
-        private long filledNanos;
+        private long refilledNanos;
 
         boolean isIdle(long nowNanos) {
             return nowNanos - usedNanos > IDLE_NANOS;
         }
     }
 
-    public CallerQuotas(QuotaTerms terms) {
-        this.terms = terms;
+    public CallerQuotas(QuotaTerms config) {
+        this.config = config;
     }
 
     /** Sets the number of nodes that share the rate. */
@@ -56,7 +56,7 @@ public final class CallerQuotas {
 
     /** Returns the initial credit of a new share, so that a caller's first calls do not wait for its account. */
     private double advance() {
-        return Math.max(1, (double) terms.callsMax() / nodes / 2);
+        return Math.max(1, (double) config.callsMax() / nodes / 2);
     }
 
     /** Takes one call from the caller's share. Returns false if the share is exhausted. */
@@ -64,18 +64,18 @@ public final class CallerQuotas {
         Share share = shares.computeIfAbsent(caller, name -> {
             Share first = new Share();
             first.calls = advance();
-            first.answeredNanos = nowNanos;
-            first.filledNanos = nowNanos;
+            first.grantedNanos = nowNanos;
+            first.refilledNanos = nowNanos;
             return first;
         });
-        if (nowNanos - share.answeredNanos > LOST_NANOS) {
-            double perNode = (double) terms.perSecond() / nodes;
-            double filled = (double) Math.max(0, nowNanos - share.filledNanos) / 1e9 * perNode;
+        if (nowNanos - share.grantedNanos > LOST_NANOS) {
+            double perNode = (double) config.perSecond() / nodes;
+            double filled = (double) Math.max(0, nowNanos - share.refilledNanos) / 1e9 * perNode;
             share.calls = Math.min(Math.max(1, perNode), share.calls + filled);
         }
-        share.filledNanos = nowNanos;
+        share.refilledNanos = nowNanos;
         share.usedNanos = nowNanos;
-        share.asked++;
+        share.attempts++;
         if (share.calls < 1) {
             return false;
         }
@@ -84,24 +84,24 @@ public final class CallerQuotas {
     }
 
     /** Returns the number of calls to draw for each caller, for at most {@code most} callers. Called once per round. */
-    public synchronized Map<String, Long> wanted(int most, long nowNanos) {
+    public synchronized Map<String, Long> wanted(int max, long nowNanos) {
         Map<String, Long> wanted = new LinkedHashMap<>();
         double advance = advance();
         // Keep a share that holds less than a new one would. Otherwise its caller would gain by pausing.
         shares.values().removeIf(share -> share.isIdle(nowNanos) && share.calls >= advance);
         for (Map.Entry<String, Share> each : shares.entrySet()) {
             Share share = each.getValue();
-            long want = (long) Math.ceil((double) share.asked * AHEAD - share.calls);
-            if (want > 0 && wanted.size() < most) {
+            long want = (long) Math.ceil((double) share.attempts * AHEAD - share.calls);
+            if (want > 0 && wanted.size() < max) {
                 wanted.put(each.getKey(), want);
             } else if (want <= 0 && !share.isIdle(nowNanos)) {
-                share.answeredNanos = nowNanos; // nothing to draw, so no response is due
+                share.grantedNanos = nowNanos; // nothing to draw, so no response is due
             }
-            share.asked = 0;
+            share.attempts = 0;
         }
         // Top up idle shares last, because no caller is waiting for them.
         shares.forEach((caller, share) -> {
-            if (share.isIdle(nowNanos) && wanted.size() < most) {
+            if (share.isIdle(nowNanos) && wanted.size() < max) {
                 wanted.put(caller, (long) Math.ceil(advance - share.calls));
             }
         });
@@ -112,8 +112,8 @@ public final class CallerQuotas {
     public synchronized void drawn(String caller, long calls, long nowNanos) {
         Share share = shares.get(caller);
         if (share != null) {
-            share.calls = Math.min((double) terms.callsMax(), share.calls + calls);
-            share.answeredNanos = nowNanos;
+            share.calls = Math.min((double) config.callsMax(), share.calls + calls);
+            share.grantedNanos = nowNanos;
         }
     }
 }

@@ -51,7 +51,7 @@ public final class LoopAdmission {
      * Decay per window of the peak service rate. The current rate cannot be used instead: it would collapse, because a
      * loop that admits little is less efficient.
      */
-    private static final double POSSIBLE_KEPT = 0.99;
+    private static final double CAPACITY_DECAY = 0.99;
 
     /**
      * A delay below the target divided by this value counts as none. A divisor of 2 would favour the connections that
@@ -80,7 +80,7 @@ public final class LoopAdmission {
     private boolean shedding;
     private double servedPerNano;
     /** Recent peak service rate. The current rate underestimates the capacity while few calls are admitted. */
-    private double possiblePerNano;
+    private double capacityPerNano;
 
     private double excess = 1;
 
@@ -88,17 +88,17 @@ public final class LoopAdmission {
     private static final class Load {
         private final long delayNanosMax;
         /** No call of this class is shed while the mean delay is at most this value. */
-        private final long delayNanosBorne;
+        private final long delayNanosTolerated;
 
         private final long targetNanos;
         private int offered;
         private double perNano;
         private double share = 1;
 
-        Load(AdmissionTerms terms, Criticality criticality) {
-            this.delayNanosMax = terms.delayNanosMax(criticality);
-            this.delayNanosBorne = terms.delayNanosBorne(criticality);
-            this.targetNanos = terms.delayNanosTarget(criticality);
+        Load(AdmissionTerms config, Criticality criticality) {
+            this.delayNanosMax = config.delayNanosMax(criticality);
+            this.delayNanosTolerated = config.delayNanosTolerated(criticality);
+            this.targetNanos = config.delayNanosTarget(criticality);
         }
 
         /** Returns the factor on the service rate that steers the delay towards the target. */
@@ -109,12 +109,12 @@ public final class LoopAdmission {
     }
 
     /** @param idleNanos supplies the loop's cumulative idle time */
-    public LoopAdmission(AdmissionTerms terms, LongSupplier idleNanos, RandomGenerator random) {
-        this.targetNanos = terms.delayTarget().toNanos();
+    public LoopAdmission(AdmissionTerms config, LongSupplier idleNanos, RandomGenerator random) {
+        this.targetNanos = config.delayTarget().toNanos();
         this.idleNanos = idleNanos;
         this.random = random;
         for (Criticality each : Criticality.values()) {
-            Load load = new Load(terms, each);
+            Load load = new Load(config, each);
             loads.put(each, load);
             inOrder.add(0, load);
         }
@@ -153,10 +153,10 @@ public final class LoopAdmission {
      * Returns whether an admitted call may proceed after it turns out to declare a lower criticality than its
      * operation's default.
      */
-    public boolean holds(Criticality usual, Criticality told) {
+    public boolean admitsDowngraded(Criticality usual, Criticality declared) {
         double usually = load(usual).share;
-        double now = load(told).share;
-        return told.compareTo(usual) >= 0 || now >= usually || passes(now / usually);
+        double now = load(declared).share;
+        return declared.compareTo(usual) >= 0 || now >= usually || passes(now / usually);
     }
 
     private Load load(Criticality criticality) {
@@ -196,12 +196,12 @@ public final class LoopAdmission {
         windowsOver = busy && delayNanos > targetNanos ? windowsOver + 1 : 0;
         if (!shedding || busy) {
             // The service rate of a lightly loaded loop says little about its capacity.
-            double kept = shedding ? Math.pow(POSSIBLE_KEPT, (double) lengthNanos / WINDOW_NANOS) : 0;
-            possiblePerNano = Math.max(servedPerNano, possiblePerNano * kept);
+            double kept = shedding ? Math.pow(CAPACITY_DECAY, (double) lengthNanos / WINDOW_NANOS) : 0;
+            capacityPerNano = Math.max(servedPerNano, capacityPerNano * kept);
         }
         shedding |= windowsOver >= WINDOWS_TO_BEGIN;
         if (shedding) {
-            shareOut(delayNanos);
+            allocateShares(delayNanos);
         }
         windowNanos = nowNanos;
         idleBefore = idle;
@@ -210,17 +210,17 @@ public final class LoopAdmission {
         admitted = 0;
     }
 
-    private void shareOut(long delayNanos) {
+    private void allocateShares(long delayNanos) {
         double before = 0;
-        double let = 0;
+        double admittedPerNano = 0;
         for (Load load : inOrder) {
-            double left = Math.max(0, possiblePerNano * load.trim(delayNanos) - before);
-            boolean all = delayNanos <= load.delayNanosBorne || load.perNano <= left;
+            double left = Math.max(0, capacityPerNano * load.trim(delayNanos) - before);
+            boolean all = delayNanos <= load.delayNanosTolerated || load.perNano <= left;
             load.share = all ? 1 : Math.max(SHARE_MIN, left / load.perNano);
-            let += load.share * load.perNano;
+            admittedPerNano += load.share * load.perNano;
             before += load.perNano;
         }
-        excess = let == 0 ? 1 : before / let;
-        shedding = let < before || windowsOver > 0;
+        excess = admittedPerNano == 0 ? 1 : before / admittedPerNano;
+        shedding = admittedPerNano < before || windowsOver > 0;
     }
 }

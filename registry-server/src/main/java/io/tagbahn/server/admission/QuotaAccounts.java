@@ -16,7 +16,7 @@ public final class QuotaAccounts {
     /** Maximum accounts. The least recently used one is evicted, and is full when it is next opened. */
     static final int ACCOUNTS_MAX = 10_000;
 
-    private final QuotaTerms terms;
+    private final QuotaTerms config;
     private final Map<String, Account> accounts = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Account> eldest) {
@@ -29,21 +29,21 @@ public final class QuotaAccounts {
         private long nanos;
     }
 
-    public QuotaAccounts(QuotaTerms terms) {
-        this.terms = terms;
+    public QuotaAccounts(QuotaTerms config) {
+        this.config = config;
     }
 
     /** Withdraws up to {@code wanted} calls and returns the number granted. */
     public synchronized long draw(String caller, long wanted, long nowNanos) {
         Account account = accounts.computeIfAbsent(caller, name -> {
             Account opened = new Account();
-            opened.calls = (double) terms.callsMax();
+            opened.calls = (double) config.callsMax();
             opened.nanos = nowNanos;
             return opened;
         });
         account.calls = Math.min(
-                (double) terms.callsMax(),
-                account.calls + (double) Math.max(0, nowNanos - account.nanos) / 1e9 * (double) terms.perSecond());
+                (double) config.callsMax(),
+                account.calls + (double) Math.max(0, nowNanos - account.nanos) / 1e9 * (double) config.perSecond());
         account.nanos = nowNanos;
         long drawn = Math.max(0, Math.min(wanted, (long) account.calls));
         account.calls -= drawn;

@@ -215,7 +215,7 @@ public final class AdmissionController {
          */
         public Optional<Rejection> reject(Criticality criticality, long waitedNanos, long nowNanos) {
             current = criticality;
-            AdmissionDecision decision = limitFor(current).hasRoom(current)
+            AdmissionDecision decision = limitFor(current).hasCapacity(current)
                     ? loop.decide(current, waitedNanos, nowNanos)
                     : AdmissionDecision.CROWDED;
             counts.count(decision, current);
@@ -246,7 +246,7 @@ public final class AdmissionController {
 
         /** Checks the current request again, because its context marks it as sheddable. */
         void checkSheddable() {
-            if (loop.holds(current, Criticality.SHEDDABLE)) {
+            if (loop.admitsDowngraded(current, Criticality.SHEDDABLE)) {
                 return;
             }
             counts.count(AdmissionDecision.SHED, Criticality.SHEDDABLE);

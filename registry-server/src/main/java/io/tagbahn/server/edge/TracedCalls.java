@@ -33,7 +33,7 @@ public final class TracedCalls {
         public <R extends TBase<?, ?>> CompletionStage<R> begin(
                 TBase<?, ?> arguments, Supplier<CompletionStage<R>> call) {
             Optional<String> parent = WireContext.traceParent(arguments);
-            Span span = parent.isPresent() || beginsTraces ? tracing.answering(name, parent) : null;
+            Span span = parent.isPresent() || beginsTraces ? tracing.startServerSpan(name, parent) : null;
             if (span == null) {
                 return call.get();
             }

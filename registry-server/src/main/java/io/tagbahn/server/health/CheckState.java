@@ -24,7 +24,7 @@ final class CheckState {
     /** Whether the next probe came due while one was in flight. It is scheduled when that one completes. */
     boolean overdue;
     /** Number of the pending confirmation request to other homes, or 0 if there is none. */
-    long asking;
+    long confirming;
 
     int passedInRow;
     int failedInRow;
@@ -38,7 +38,7 @@ final class CheckState {
      * Whether the mass failure guard suppressed a failing verdict, and no probe has failed since the mass failure
      * ended.
      */
-    boolean heldByWave;
+    boolean heldByGuard;
 
     String reason = "";
     /** When this node declared the instance failing. Valid only if {@code declared} is set. */
@@ -65,10 +65,10 @@ final class CheckState {
     }
 
     void passed() {
-        heldByWave = false;
+        heldByGuard = false;
         failedInRow = 0;
         passedInRow = Math.min(passedInRow + 1, HealthCheck.TIMES_MAX);
-        asking = 0; // a pending confirmation is now stale
+        confirming = 0; // a pending confirmation is now stale
     }
 
     void failed(String why, long nowNanos) {
@@ -86,8 +86,8 @@ final class CheckState {
         if (newVerdict.failing() != verdict.failing()) {
             passedInRow = 0;
             failedInRow = 0;
-            asking = 0;
-            heldByWave = false;
+            confirming = 0;
+            heldByGuard = false;
         }
         declared &= newVerdict.failing();
         verdict = newVerdict;

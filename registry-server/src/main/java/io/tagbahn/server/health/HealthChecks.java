@@ -39,40 +39,41 @@ public final class HealthChecks {
     /** A probe that takes at least this long is slow, regardless of its result. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    private final HealthLimits terms;
+    private final HealthLimits limits;
     private final RandomGenerator random;
     private final Map<InstanceId, CheckState> all = new LinkedHashMap<>();
-    private final PriorityQueue<Turn> schedule = new PriorityQueue<>(Comparator.comparingLong(Turn::atNanos));
+    private final PriorityQueue<ScheduledProbe> schedule =
+            new PriorityQueue<>(Comparator.comparingLong(ScheduledProbe::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
     private final Set<Long> slowInFlight = new HashSet<>();
     /** Due probes of slow instances, at most one per instance. */
-    private final Queue<Turn> slowDue = new ArrayDeque<>();
+    private final Queue<ScheduledProbe> slowDue = new ArrayDeque<>();
 
     private final MassFailureGuard guard = new MassFailureGuard();
-    private long numbers;
+    private long sequence;
     private double budget;
     private long budgetNanos;
-    private int left;
+    private int unchecked;
 
     private long passed;
     private long failed;
     private long unknown;
-    private long asked;
+    private long confirmations;
     private long heldByOthers;
-    private long heldByWave;
+    private long heldByGuard;
     private long down;
     private long up;
 
     /** The scheduled time of an instance's next probe. */
-    private record Turn(long atNanos, CheckState watched, long number) {}
+    private record ScheduledProbe(long atNanos, CheckState state, long number) {}
 
     /** An instance to check, with its current verdict. */
     public record Subject(Instance instance, HealthVerdict verdict) {}
 
-    public HealthChecks(HealthLimits terms, RandomGenerator random, long nowNanos) {
-        this.terms = terms;
+    public HealthChecks(HealthLimits limits, RandomGenerator random, long nowNanos) {
+        this.limits = limits;
         this.random = random;
-        this.budget = terms.perSecondMax();
+        this.budget = limits.perSecondMax();
         this.budgetNanos = nowNanos;
     }
 
@@ -86,7 +87,7 @@ public final class HealthChecks {
     public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
         List<HealthEffect> effects = new ArrayList<>();
         Set<InstanceId> kept = new HashSet<>();
-        left = 0;
+        unchecked = 0;
         for (Subject subject : subjects) {
             if (subject.instance().check().isEmpty()) {
                 throw new IllegalArgumentException(
@@ -99,7 +100,7 @@ public final class HealthChecks {
         all.keySet().retainAll(kept);
         for (Subject subject : subjects) {
             Instance instance = subject.instance();
-            if (kept.contains(instance.id()) || all.size() < terms.instancesMax()) {
+            if (kept.contains(instance.id()) || all.size() < limits.instancesMax()) {
                 CheckState known = all.get(instance.id());
                 if (known != null && known.instance.isCheckedAs(instance)) {
                     known.instance = instance;
@@ -107,45 +108,45 @@ public final class HealthChecks {
                         known.adopt(subject.verdict());
                     }
                 } else {
-                    CheckState watched = new CheckState(instance, subject.verdict());
-                    all.put(instance.id(), watched);
-                    long interval = watched.check().interval().toNanos();
-                    schedule(watched, nowNanos + random.nextLong(interval));
+                    CheckState state = new CheckState(instance, subject.verdict());
+                    all.put(instance.id(), state);
+                    long interval = state.check().interval().toNanos();
+                    schedule(state, nowNanos + random.nextLong(interval));
                 }
             } else {
-                left++;
-                if (subject.verdict().failing() && effects.size() < terms.inFlightMax()) {
+                unchecked++;
+                if (subject.verdict().failing() && effects.size() < limits.inFlightMax()) {
                     effects.add(new HealthEffect.Declare(instance, false, ""));
                 }
             }
         }
-        schedule.removeIf(this::isOver);
-        slowDue.removeIf(this::isOver);
+        schedule.removeIf(this::isObsolete);
+        slowDue.removeIf(this::isObsolete);
         return effects;
     }
 
-    private boolean isOver(Turn turn) {
-        return all.get(turn.watched().instance.id()) != turn.watched();
+    private boolean isObsolete(ScheduledProbe turn) {
+        return all.get(turn.state().instance.id()) != turn.state();
     }
 
-    private void schedule(CheckState watched, long atNanos) {
-        watched.turn = ++numbers;
-        schedule.add(new Turn(atNanos, watched, watched.turn));
+    private void schedule(CheckState state, long atNanos) {
+        state.turn = ++sequence;
+        schedule.add(new ScheduledProbe(atNanos, state, state.turn));
     }
 
     /** Starts the probes that are due, within the rate and concurrency limits. */
     public List<HealthEffect> tick(long nowNanos) {
-        double more = (nowNanos - budgetNanos) * 1e-9 * terms.perSecondMax();
-        budget = Math.min(terms.perSecondMax(), budget + more);
+        double more = (nowNanos - budgetNanos) * 1e-9 * limits.perSecondMax();
+        budget = Math.min(limits.perSecondMax(), budget + more);
         budgetNanos = nowNanos;
         List<HealthEffect> effects = new ArrayList<>();
-        while (budget >= 1 && inFlight.size() < terms.inFlightMax()) {
-            Turn next = schedule.peek();
-            if (!slowDue.isEmpty() && slowInFlight.size() < Math.max(1, terms.inFlightMax() / 2)) {
+        while (budget >= 1 && inFlight.size() < limits.inFlightMax()) {
+            ScheduledProbe next = schedule.peek();
+            if (!slowDue.isEmpty() && slowInFlight.size() < Math.max(1, limits.inFlightMax() / 2)) {
                 begin(slowDue.remove(), nowNanos, effects);
             } else if (next == null || next.atNanos() - nowNanos > 0) {
                 break;
-            } else if (next.watched().slow && next.watched().probing == 0) {
+            } else if (next.state().slow && next.state().probing == 0) {
                 slowDue.add(schedule.remove());
             } else {
                 begin(schedule.remove(), nowNanos, effects);
@@ -154,125 +155,137 @@ public final class HealthChecks {
         return effects;
     }
 
-    private void begin(Turn turn, long nowNanos, List<HealthEffect> effects) {
-        CheckState watched = turn.watched();
-        if (watched.probing != 0) {
-            watched.overdue = true; // let the running probe finish: its timeout may be as long as the interval and must
+    private void begin(ScheduledProbe turn, long nowNanos, List<HealthEffect> effects) {
+        CheckState state = turn.state();
+        if (state.probing != 0) {
+            state.overdue = true; // let the running probe finish: its timeout may be as long as the interval and must
             // count
             return;
         }
-        long interval = watched.check().interval().toNanos();
+        long interval = state.check().interval().toNanos();
         long jittered = (long) (interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
         // Do not catch up after a delayed probe.
-        schedule(watched, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
-        watched.probing = ++numbers;
-        watched.begunNanos = nowNanos;
-        inFlight.add(watched.probing);
-        if (watched.slow) {
-            slowInFlight.add(watched.probing);
+        schedule(state, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
+        state.probing = ++sequence;
+        state.begunNanos = nowNanos;
+        inFlight.add(state.probing);
+        if (state.slow) {
+            slowInFlight.add(state.probing);
         }
         budget--;
-        effects.add(new HealthEffect.Probe(watched.instance, watched.probing));
+        effects.add(new HealthEffect.Probe(state.instance, state.probing));
     }
 
     /** Handles the result of a probe. */
-    public List<HealthEffect> found(HealthEffect.Probe probe, ProbeResult finding, long nowNanos) {
+    public List<HealthEffect> onProbeResult(HealthEffect.Probe probe, ProbeResult result, long nowNanos) {
         inFlight.remove(probe.number());
         slowInFlight.remove(probe.number());
-        CheckState watched = all.get(probe.instance().id());
-        if (watched == null || watched.probing != probe.number()) {
+        CheckState state = all.get(probe.instance().id());
+        if (state == null || state.probing != probe.number()) {
             return List.of();
         }
-        watched.probing = 0;
-        watched.slow = nowNanos - watched.begunNanos >= SLOW.toNanos();
-        if (watched.overdue) {
-            watched.overdue = false;
-            schedule(watched, nowNanos);
+        state.probing = 0;
+        state.slow = nowNanos - state.begunNanos >= SLOW.toNanos();
+        if (state.overdue) {
+            state.overdue = false;
+            schedule(state, nowNanos);
         }
-        return switch (finding.outcome()) {
+        return switch (result.outcome()) {
             case UNKNOWN -> {
                 unknown++;
-                yield finding.barred() ? cleared(watched) : List.of();
+                yield result.barred() ? cleared(state) : List.of();
             }
             case PASSED -> {
                 passed++;
-                watched.reachedAt(nowNanos);
+                state.reachedAt(nowNanos);
                 guard.passed(nowNanos);
-                yield cleared(watched);
+                yield cleared(state);
             }
             case FAILED -> {
                 failed++;
-                watched.failed(finding.reason(), nowNanos);
-                yield doubted(watched, nowNanos);
+                state.failed(result.reason(), nowNanos);
+                yield requestConfirmation(state, nowNanos);
             }
         };
     }
 
-    private static List<HealthEffect> cleared(CheckState watched) {
-        watched.passed();
-        return watched.isFailing() && watched.passedInRow >= watched.check().up()
-                ? List.of(new HealthEffect.Declare(watched.instance, false, ""))
+    private static List<HealthEffect> cleared(CheckState state) {
+        state.passed();
+        return state.isFailing() && state.passedInRow >= state.check().up()
+                ? List.of(new HealthEffect.Declare(state.instance, false, ""))
                 : List.of();
     }
 
-    private List<HealthEffect> doubted(CheckState watched, long nowNanos) {
-        HealthCheck check = watched.check();
-        if (watched.isFailing() || watched.failedInRow < check.down() || watched.asking != 0) {
+    private List<HealthEffect> requestConfirmation(CheckState state, long nowNanos) {
+        HealthCheck check = state.check();
+        if (state.isFailing() || state.failedInRow < check.down() || state.confirming != 0) {
             return List.of();
         }
-        asked++;
-        watched.asking = ++numbers;
-        return List.of(new HealthEffect.Ask(watched.instance, watched.asking, guard.isWave(all.values(), nowNanos)));
+        confirmations++;
+        state.confirming = ++sequence;
+        return List.of(new HealthEffect.Confirm(
+                state.instance, state.confirming, guard.isMassFailure(all.values(), nowNanos)));
     }
 
     /** Handles the probe results of other homes. Homes that did not respond are omitted. */
-    public List<HealthEffect> confirmed(HealthEffect.Ask ask, List<CheckResponse.Outcome> outcomes, long nowNanos) {
-        CheckState watched = all.get(ask.instance().id());
-        if (watched == null || watched.asking != ask.number() || watched.isFailing()) {
+    public List<HealthEffect> onConfirmation(
+            HealthEffect.Confirm request, List<CheckResponse.Outcome> outcomes, long nowNanos) {
+        CheckState state = all.get(request.instance().id());
+        if (state == null || state.confirming != request.number() || state.isFailing()) {
             return List.of();
         }
-        watched.asking = 0;
+        state.confirming = 0;
         if (outcomes.contains(CheckResponse.Outcome.PASSED)) {
             heldByOthers++;
             return List.of();
         }
         if (!outcomes.contains(CheckResponse.Outcome.FAILED)) {
-            if (guard.holds(watched, all.values(), nowNanos)) {
-                heldByWave++;
-                watched.heldByWave = true;
+            if (guard.protects(state, all.values(), nowNanos)) {
+                heldByGuard++;
+                state.heldByGuard = true;
                 return List.of();
             }
-            if (watched.heldByWave) {
-                watched.heldByWave = false;
+            if (state.heldByGuard) {
+                state.heldByGuard = false;
                 return List.of(); // this probe may have started before the network recovered, so the next one decides
             }
             // A mass failure shows within one interval, because every instance has been probed by then.
-            if (nowNanos - watched.firstFailedNanos < watched.check().interval().toNanos()) {
+            if (nowNanos - state.firstFailedNanos < state.check().interval().toNanos()) {
                 return List.of();
             }
         }
-        return List.of(new HealthEffect.Declare(watched.instance, true, watched.reason));
+        return List.of(new HealthEffect.Declare(state.instance, true, state.reason));
     }
 
     /** Records that a verdict was stored. */
-    public void declared(HealthEffect.Declare declare, HealthVerdict verdict, long nowNanos) {
+    public void onDeclared(HealthEffect.Declare declare, HealthVerdict verdict, long nowNanos) {
         if (declare.failing()) {
             down++;
         } else {
             up++;
         }
-        CheckState watched = all.get(declare.instance().id());
-        if (watched != null && watched.instance.isCheckedAs(declare.instance())) {
-            watched.adopt(verdict);
+        CheckState state = all.get(declare.instance().id());
+        if (state != null && state.instance.isCheckedAs(declare.instance())) {
+            state.adopt(verdict);
             if (verdict.failing()) {
-                watched.declaredAt(nowNanos);
+                state.declaredAt(nowNanos);
             }
         }
     }
 
-    public HealthStats figures() {
+    public HealthStats stats() {
         int failing = (int) all.values().stream().filter(CheckState::isFailing).count();
         return new HealthStats(
-                all.size(), failing, left, passed, failed, unknown, asked, heldByOthers, heldByWave, down, up);
+                all.size(),
+                failing,
+                unchecked,
+                passed,
+                failed,
+                unknown,
+                confirmations,
+                heldByOthers,
+                heldByGuard,
+                down,
+                up);
     }
 }

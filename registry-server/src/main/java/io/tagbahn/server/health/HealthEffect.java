@@ -8,16 +8,16 @@ public sealed interface HealthEffect {
 
     Instance instance();
 
-    /** Probe the instance once and pass the result to {@link HealthChecks#found}. */
+    /** Probe the instance once and pass the result to {@link HealthChecks#onProbeResult}. */
     record Probe(Instance instance, long number) implements HealthEffect {}
 
     /**
-     * Have other homes probe the instance once and pass their results to {@link HealthChecks#confirmed}.
+     * Have other homes probe the instance once and pass their results to {@link HealthChecks#onConfirmation}.
      *
      * @param everyone whether to ask all other homes, or only the first one that can probe it
      */
-    record Ask(Instance instance, long number, boolean everyone) implements HealthEffect {}
+    record Confirm(Instance instance, long number, boolean everyone) implements HealthEffect {}
 
-    /** Store and replicate a new verdict, then call {@link HealthChecks#declared}. */
+    /** Store and replicate a new verdict, then call {@link HealthChecks#onDeclared}. */
     record Declare(Instance instance, boolean failing, String reason) implements HealthEffect {}
 }

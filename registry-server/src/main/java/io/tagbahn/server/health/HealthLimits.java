@@ -16,8 +16,8 @@ public record HealthLimits(int instancesMax, int perSecondMax, int inFlightMax) 
         atLeastOne("inFlightMax", inFlightMax);
     }
 
-    public HealthLimits withInFlightMax(int most) {
-        return new HealthLimits(instancesMax, perSecondMax, most);
+    public HealthLimits withInFlightMax(int max) {
+        return new HealthLimits(instancesMax, perSecondMax, max);
     }
 
     private static void atLeastOne(String name, int value) {

@@ -23,11 +23,11 @@ final class MassFailureGuard {
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     /** How long the result is cached. During a mass failure, every instance triggers an evaluation. */
-    private static final long KEPT_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long CACHE_NANOS = Duration.ofMillis(50).toNanos();
 
     private boolean known;
-    private boolean wave;
-    private long workedOutNanos;
+    private boolean massFailure;
+    private long evaluatedNanos;
     private boolean anyPassed;
     private long passedNanos;
 
@@ -41,45 +41,45 @@ final class MassFailureGuard {
      * Returns whether a mass failure protects an instance. Protection ends once any probe passes a full window after
      * the instance started failing.
      */
-    boolean holds(CheckState watched, Collection<CheckState> all, long nowNanos) {
-        boolean outlasted = anyPassed && passedNanos - watched.firstFailedNanos >= WINDOW.toNanos();
-        return !outlasted && isWave(all, nowNanos);
+    boolean protects(CheckState state, Collection<CheckState> all, long nowNanos) {
+        boolean outlasted = anyPassed && passedNanos - state.firstFailedNanos >= WINDOW.toNanos();
+        return !outlasted && isMassFailure(all, nowNanos);
     }
 
-    boolean isWave(Collection<CheckState> all, long nowNanos) {
-        if (!known || nowNanos - workedOutNanos >= KEPT_NANOS) {
-            wave = workOut(all, nowNanos);
+    boolean isMassFailure(Collection<CheckState> all, long nowNanos) {
+        if (!known || nowNanos - evaluatedNanos >= CACHE_NANOS) {
+            massFailure = evaluate(all, nowNanos);
             known = true;
-            workedOutNanos = nowNanos;
+            evaluatedNanos = nowNanos;
         }
-        return wave;
+        return massFailure;
     }
 
-    private static boolean workOut(Collection<CheckState> all, long nowNanos) {
+    private static boolean evaluate(Collection<CheckState> all, long nowNanos) {
         long[] failingForNanos = all.stream()
-                .filter(watched -> isSick(watched, nowNanos))
-                .mapToLong(watched -> nowNanos - watched.firstFailedNanos)
+                .filter(state -> isRecentFailure(state, nowNanos))
+                .mapToLong(state -> nowNanos - state.firstFailedNanos)
                 .sorted()
                 .toArray();
         long[] passedAgoNanos = all.stream()
-                .filter(watched -> watched.reached && !watched.isFailing())
-                .mapToLong(watched -> nowNanos - watched.reachedNanos)
+                .filter(state -> state.reached && !state.isFailing())
+                .mapToLong(state -> nowNanos - state.reachedNanos)
                 .sorted()
                 .toArray();
         // Try each failure's start as the point in time, so that a few old failures do not make old passes count.
         int healthy = 0;
-        for (int sick = LEAST; sick <= failingForNanos.length; sick++) {
-            while (healthy < passedAgoNanos.length && passedAgoNanos[healthy] <= failingForNanos[sick - 1]) {
+        for (int failing = LEAST; failing <= failingForNanos.length; failing++) {
+            while (healthy < passedAgoNanos.length && passedAgoNanos[healthy] <= failingForNanos[failing - 1]) {
                 healthy++;
             }
-            if (sick >= healthy) {
+            if (failing >= healthy) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isSick(CheckState watched, long nowNanos) {
-        return watched.isFailing() ? watched.sinceDeclaredNanos(nowNanos) < WINDOW.toNanos() : watched.failedInRow > 0;
+    private static boolean isRecentFailure(CheckState state, long nowNanos) {
+        return state.isFailing() ? state.sinceDeclaredNanos(nowNanos) < WINDOW.toNanos() : state.failedInRow > 0;
     }
 }

@@ -122,7 +122,7 @@ public final class InferenceEngine implements AutoCloseable {
         this.matchers = matchers;
         this.threads = threads;
         this.repository = new OntologyRepository(config, files, ontologyTasks);
-        this.index = new LiveIndex(repository.present().closure(), soon, matchers);
+        this.index = new LiveIndex(repository.active().closure(), soon, matchers);
 
         this.responseBytesMax = responseBytesMax;
         this.ticker = ticker;
@@ -138,7 +138,7 @@ public final class InferenceEngine implements AutoCloseable {
 
     public InferenceStats stats() {
         return new InferenceStats(
-                repository.present().ontologies().size(),
+                repository.active().ontologies().size(),
                 queries.sum(),
                 queriesShed.sum(),
                 matchers instanceof ThreadPoolExecutor pool ? pool.getQueue().size() : 0,

@@ -94,7 +94,7 @@ final class NodeMetrics {
         CompletableFuture<?> counted = parts.gossip().get().thenAccept(counts -> gossip = counts);
         CompletableFuture<?> watched = parts.watches()
                 .get()
-                .map(hub -> hub.figures().toCompletableFuture())
+                .map(hub -> hub.stats().toCompletableFuture())
                 .orElseGet(() -> CompletableFuture.completedFuture(WatchStats.NONE))
                 .thenAccept(stats -> watches = stats);
         return CompletableFuture.allOf(counted, watched);

@@ -32,7 +32,7 @@ public final class OntologyFolder implements OntologyFiles {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyFolder.class);
     private static final String TITLE = "tagbahn ontology 1";
-    private static final String ENDING = ".ontology";
+    private static final String SUFFIX = ".ontology";
     private static final int HEADER_LINES = 7;
 
     private final Path folder;
@@ -42,11 +42,11 @@ public final class OntologyFolder implements OntologyFiles {
         this.folder = folder;
     }
 
-    private static final class Kept {
+    private static final class StoredDocument {
         private final OntologyHead head;
         private final byte[] document;
 
-        Kept(OntologyHead head, byte[] document) {
+        StoredDocument(OntologyHead head, byte[] document) {
             this.head = head;
             this.document = document;
         }
@@ -62,7 +62,7 @@ public final class OntologyFolder implements OntologyFiles {
         }
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {
-            files = all.filter(file -> file.toString().endsWith(ENDING))
+            files = all.filter(file -> file.toString().endsWith(SUFFIX))
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {
@@ -71,11 +71,11 @@ public final class OntologyFolder implements OntologyFiles {
         List<OntologyHead> heads = new ArrayList<>();
         for (Path file : files) {
             try {
-                Kept kept = parse(Files.readAllBytes(file));
-                if (!file.equals(file(kept.head.iri()))) {
-                    throw new IOException("file name does not match the IRI " + kept.head.iri());
+                StoredDocument stored = parse(Files.readAllBytes(file));
+                if (!file.equals(file(stored.head.iri()))) {
+                    throw new IOException("file name does not match the IRI " + stored.head.iri());
                 }
-                heads.add(kept.head);
+                heads.add(stored.head);
             } catch (IOException e) {
                 setAside(file, e);
             }
@@ -89,7 +89,7 @@ public final class OntologyFolder implements OntologyFiles {
         log.warn("cannot read ontology file {}: {}; moved it to {}", file, reason.getMessage(), damaged);
     }
 
-    private static Kept parse(byte[] bytes) throws IOException {
+    private static StoredDocument parse(byte[] bytes) throws IOException {
         String[] lines = new String[HEADER_LINES];
         int from = 0;
         for (int i = 0; i < HEADER_LINES; i++) {
@@ -108,14 +108,14 @@ public final class OntologyFolder implements OntologyFiles {
             throw new IOException("header is damaged");
         }
         byte[] document = Arrays.copyOfRange(bytes, from, bytes.length);
-        OntologyHead kept =
+        OntologyHead stored =
                 new OntologyHead(lines[1], number(lines[2]), lines[3], lines[4], Math.toIntExact(number(lines[5])));
-        boolean whole =
-                kept.isRemoved() ? document.length == 0 : Sha256.of(document).equals(kept.contentHash());
-        if (!whole || document.length != kept.bytes()) {
+        boolean intact =
+                stored.isRemoved() ? document.length == 0 : Sha256.of(document).equals(stored.contentHash());
+        if (!intact || document.length != stored.bytes()) {
             throw new IOException("document is damaged");
         }
-        return new Kept(kept, document);
+        return new StoredDocument(stored, document);
     }
 
     private static long number(String text) throws IOException {
@@ -127,7 +127,7 @@ public final class OntologyFolder implements OntologyFiles {
     }
 
     private Path file(String iri) {
-        return folder.resolve(Sha256.of(iri) + ENDING);
+        return folder.resolve(Sha256.of(iri) + SUFFIX);
     }
 
     @Override
@@ -166,8 +166,8 @@ public final class OntologyFolder implements OntologyFiles {
     @Override
     public Optional<byte[]> read(OntologyHead head) throws IOException {
         try {
-            Kept kept = parse(Files.readAllBytes(file(head.iri())));
-            return kept.head.equals(head) ? Optional.of(kept.document) : Optional.empty();
+            StoredDocument stored = parse(Files.readAllBytes(file(head.iri())));
+            return stored.head.equals(head) ? Optional.of(stored.document) : Optional.empty();
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

@@ -40,21 +40,21 @@ public final class OntologyRepository {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyRepository.class);
 
-    private final OntologyTerms terms;
+    private final OntologyTerms config;
     private final OntologyFiles files;
     private final Executor executor;
     private final OntologyParser parser;
-    private volatile OntologySet present;
+    private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
     private volatile boolean loaded;
 
     /** @param executor must run tasks sequentially, in submission order; may reject tasks */
-    public OntologyRepository(OntologyTerms terms, OntologyFiles files, Executor executor) {
-        this.terms = terms;
+    public OntologyRepository(OntologyTerms config, OntologyFiles files, Executor executor) {
+        this.config = config;
         this.files = files;
         this.executor = executor;
-        this.parser = new OntologyParser(terms.document());
-        this.present = OntologySet.empty(terms.scope());
+        this.parser = new OntologyParser(config.document());
+        this.active = OntologySet.empty(config.scope());
     }
 
     /**
@@ -64,13 +64,13 @@ public final class OntologyRepository {
         listener = newListener;
     }
 
-    public OntologyTerms terms() {
-        return terms;
+    public OntologyTerms config() {
+        return config;
     }
 
     /** Returns the active ontologies. */
-    public OntologySet present() {
-        return present;
+    public OntologySet active() {
+        return active;
     }
 
     /** Returns whether the persisted ontologies have been loaded. */
@@ -85,15 +85,15 @@ public final class OntologyRepository {
      * @throws UncheckedIOException immediately, if the stored documents cannot be listed
      */
     public CompletionStage<Void> load() {
-        List<OntologyHead> kept;
+        List<OntologyHead> stored;
         try {
-            kept = files.load();
+            stored = files.load();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the stored ontologies: " + e, e);
         }
         return submit(() -> {
             Map<OntologyHead, Optional<Ontology>> read = new HashMap<>();
-            for (OntologyHead head : kept) {
+            for (OntologyHead head : stored) {
                 try {
                     read.put(head, read(head, head.isRemoved() ? new byte[0] : bytes(head)));
                 } catch (RegistryException | IOException e) {
@@ -101,7 +101,7 @@ public final class OntologyRepository {
                 }
             }
             if (!read.isEmpty()) {
-                putInForce(read);
+                activate(read);
             }
             loaded = true;
             return null;
@@ -131,28 +131,28 @@ public final class OntologyRepository {
     public CompletionStage<OntologyDraft> draft(Iri iri, RdfFormat format, Supplier<byte[]> document) {
         return submit(() -> {
             byte[] bytes = document.get();
-            checkRoom(iri, bytes.length);
+            checkLimits(iri, bytes.length);
             Ontology ontology = parse(iri, format, bytes);
-            OntologySet before = present;
+            OntologySet before = active;
             Map<String, Ontology> after =
                     before.ontologiesAfter(OntologyHead.removed(iri.value(), 0), Optional.of(ontology));
             return new OntologyDraft(
-                    ontology, bytes, format, before.closure(), Closure.of(after.values(), terms.scope()));
+                    ontology, bytes, format, before.closure(), Closure.of(after.values(), config.scope()));
         });
     }
 
-    private void checkRoom(Iri iri, int bytes) {
-        OntologySet set = present;
+    private void checkLimits(Iri iri, int bytes) {
+        OntologySet set = active;
         Optional<OntologyHead> known = set.head(iri.value()).filter(head -> !head.isRemoved());
-        if (known.isEmpty() && set.present().size() >= terms.documentsMax()) {
+        if (known.isEmpty() && set.present().size() >= config.documentsMax()) {
             throw new InvalidArgument(
-                    "iri", "the limit of " + terms.documentsMax() + " ontologies is reached; remove one first");
+                    "iri", "the limit of " + config.documentsMax() + " ontologies is reached; remove one first");
         }
         long others = set.bytes() - known.map(OntologyHead::bytes).orElse(0);
-        if (others + bytes > terms.bytesMax()) {
+        if (others + bytes > config.bytesMax()) {
             throw new InvalidArgument(
                     "document",
-                    "total size of all ontologies would exceed the limit of " + terms.bytesMax() + " bytes");
+                    "total size of all ontologies would exceed the limit of " + config.bytesMax() + " bytes");
         }
     }
 
@@ -161,8 +161,8 @@ public final class OntologyRepository {
      *
      * @return whether anything changed; fails with {@link InvalidArgument} if the document is invalid
      */
-    public CompletionStage<Boolean> take(OntologyHead head, byte[] document) {
-        return take(head, document, () -> {});
+    public CompletionStage<Boolean> apply(OntologyHead head, byte[] document) {
+        return apply(head, document, () -> {});
     }
 
     /**
@@ -170,10 +170,10 @@ public final class OntologyRepository {
      *
      * @param admission runs first, and aborts the change by throwing
      */
-    public CompletionStage<Boolean> take(OntologyHead head, byte[] document, Runnable admission) {
+    public CompletionStage<Boolean> apply(OntologyHead head, byte[] document, Runnable admission) {
         return submit(() -> {
             admission.run();
-            if (present.has(head)) {
+            if (active.has(head)) {
                 return false;
             }
             if (!head.isRemoved() && !Sha256.of(document).equals(head.contentHash())) {
@@ -187,17 +187,17 @@ public final class OntologyRepository {
             }
             Map<OntologyHead, Optional<Ontology>> change = new HashMap<>();
             change.put(head, ontology);
-            putInForce(change);
+            activate(change);
             return true;
         });
     }
 
-    private void putInForce(Map<OntologyHead, Optional<Ontology>> changes) {
-        OntologySet next = present.with(changes, terms.scope());
-        if (next.closure() != present.closure()) {
+    private void activate(Map<OntologyHead, Optional<Ontology>> changes) {
+        OntologySet next = active.with(changes, config.scope());
+        if (next.closure() != active.closure()) {
             listener.accept(next.closure());
         }
-        present = next;
+        active = next;
         changes.keySet()
                 .forEach(head -> log.info(
                         "ontology {} is {} at version {}; ontology set version is now {}",

@@ -74,7 +74,7 @@ public final class AccessService {
         request.note().ifPresent(note -> details.put("note", note));
         request.ttl().ifPresent(ttl -> details.put("ttl", ttl.toString()));
         if (!request.limits().isNone()) {
-            details.put("limited", Permissions.of(request.limits()).strip());
+            details.put("limited", Permissions.describe(request.limits()).strip());
         }
         CompletionStage<NewToken> done = manageTokens(context, (deadlineNanos, caller) -> {
             for (Scope scope : request.scopes()) {
@@ -82,9 +82,9 @@ public final class AccessService {
                     throw new Unauthorized(caller + " cannot grant a scope that it does not have: " + scope);
                 }
             }
-            Token.Made created;
+            Token.Created created;
             synchronized (random) {
-                created = Token.make(request, caller.id(), clock.instant(), random);
+                created = Token.create(request, caller.id(), clock.instant(), random);
             }
             details.put("token", created.token().id());
             log.info("{} created {} with scopes {}", caller, created.token(), request.scopes());
@@ -97,7 +97,7 @@ public final class AccessService {
                             warnings.add(
                                     "not yet replicated to " + String.join(", ", missing) + ", which did not respond");
                         }
-                        return created.told(warnings);
+                        return created.toNewToken(warnings);
                     });
         });
         return guard.audited("createToken", details, context, done);

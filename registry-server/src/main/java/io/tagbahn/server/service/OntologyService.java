@@ -131,7 +131,7 @@ public final class OntologyService {
 
     private CompletionStage<OntologyReceipt> put(
             OntologyPut put, RdfFormat format, OntologyRepository repository, long version, long deadlineNanos) {
-        int bytesMax = repository.terms().document().bytesMax();
+        int bytesMax = repository.config().document().bytesMax();
         return repository
                 .draft(put.iri(), format, () -> {
                     guard.checkDeadline(deadlineNanos);
@@ -145,7 +145,7 @@ public final class OntologyService {
 
     private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
         long version = repository()
-                .present()
+                .active()
                 .head(draft.ontology().iri().value())
                 .map(OntologyHead::version)
                 .orElse(0L);
@@ -167,7 +167,7 @@ public final class OntologyService {
                 .replicate(head, draft.document(), admission, deadlineNanos)
                 .thenApply(missing -> {
                     List<String> warnings = new ArrayList<>(review.warnings());
-                    if (!repository().present().head(head.iri()).equals(Optional.of(head))) {
+                    if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
                         warnings.add("not in effect: superseded by a later change");
                     }
                     if (!missing.isEmpty()) {
@@ -185,7 +185,7 @@ public final class OntologyService {
      */
     private long nextVersion(Iri iri) {
         long known = repository()
-                .present()
+                .active()
                 .head(iri.value())
                 .map(OntologyHead::version)
                 .orElse(0L);
@@ -242,7 +242,7 @@ public final class OntologyService {
 
     private OntologyHead head(Iri iri) {
         return repository()
-                .present()
+                .active()
                 .head(iri.value())
                 .filter(head -> !head.isRemoved())
                 .orElseThrow(() -> new NotFound("ontology not found: " + iri.value()));
@@ -260,7 +260,7 @@ public final class OntologyService {
     public CompletionStage<EncodedDocument> get(Iri iri, boolean gzip, CallContext context) {
         return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
             OntologyHead head = head(iri);
-            OntologyInfo info = info(repository().present(), head);
+            OntologyInfo info = info(repository().active(), head);
             return repository().document(head).thenApply(document -> {
                 byte[] sent = gzip ? Compression.compress(document) : document;
                 if (sent.length > limits.answerBytesMax()) {
@@ -281,7 +281,7 @@ public final class OntologyService {
     /** Lists all ontologies, sorted by IRI. */
     public CompletionStage<List<OntologyInfo>> list(CallContext context) {
         return guard.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
-            OntologySet set = repository().present();
+            OntologySet set = repository().active();
             return CompletableFuture.completedFuture(
                     set.present().stream().map(head -> info(set, head)).toList());
         });

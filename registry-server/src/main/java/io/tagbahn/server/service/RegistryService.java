@@ -105,7 +105,7 @@ public final class RegistryService {
                         known.filter(record -> request.mode() == RegisterMode.REMOVE)
                                 .ifPresent(record -> guard.check(
                                         caller,
-                                        Permissions.leave(record.instance(), record.entries(), request.tags())));
+                                        Permissions.removeTags(record.instance(), record.entries(), request.tags())));
                         return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
                     });
             // Computed while the write is in flight.
@@ -197,7 +197,7 @@ public final class RegistryService {
             return change.apply(Optional.empty());
         }
         return cluster.get().record(id, deadlineNanos).thenCompose(known -> {
-            known.ifPresent(record -> guard.check(caller, Permissions.touch(record.instance(), record.entries())));
+            known.ifPresent(record -> guard.check(caller, Permissions.modify(record.instance(), record.entries())));
             return change.apply(known);
         });
     }

@@ -118,7 +118,7 @@ public final class WatchService {
     }
 
     private PeersByTag byTag(Map<String, String> entryOf, WatchAnswer answer) {
-        if (!(answer instanceof WatchAnswer.Found found)) {
+        if (!(answer instanceof WatchAnswer.Exact found)) {
             throw new IllegalArgumentException("unexpected result for a tag watch: " + answer);
         }
         Map<String, List<InstanceView>> peers = new LinkedHashMap<>();
@@ -157,7 +157,7 @@ public final class WatchService {
                 time.plus(DEADLINE_MARGIN),
                 (deadlineNanos, caller) -> hub.get()
                         .watch(
-                                new WatchTarget.Meant(query, Optional.empty()),
+                                new WatchTarget.Semantic(query, Optional.empty()),
                                 token,
                                 left(time, deadlineNanos),
                                 left(WAIT_MAX, deadlineNanos))
@@ -171,7 +171,7 @@ public final class WatchService {
     }
 
     private SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near, Principal caller) {
-        if (answer instanceof WatchAnswer.Matched matched) {
+        if (answer instanceof WatchAnswer.Semantic matched) {
             return SemanticService.ordered(matched.found(), near, guard, caller);
         }
         throw new IllegalArgumentException("unexpected result for a semantic watch: " + answer);

@@ -16,7 +16,7 @@ public interface Span {
     String traceParent();
 
     /** Starts a child span for a call from this node to another node. */
-    Span asking(String name, String node);
+    Span startClientSpan(String name, String node);
 
     /** Ends the span, with the error if it failed. Further calls have no effect. */
     void end(@Nullable Throwable error);
@@ -53,13 +53,13 @@ public interface Span {
     }
 
     /** Wraps a stage so that its continuations run with the span that is current now. */
-    static <T> CompletionStage<T> carried(CompletionStage<T> answer) {
+    static <T> CompletionStage<T> carried(CompletionStage<T> stage) {
         Span span = Current.SPAN.get();
         if (span == null) {
-            return answer;
+            return stage;
         }
         CompletableFuture<T> carried = new CompletableFuture<>();
-        answer.whenComplete((value, error) ->
+        stage.whenComplete((value, error) ->
                 within(span, () -> error == null ? carried.complete(value) : carried.completeExceptionally(error)));
         return carried;
     }

@@ -53,12 +53,12 @@ public final class Tracing implements AutoCloseable {
      * @param node the id of this node
      * @param version the node's software version
      */
-    public Tracing(TraceTerms terms, String node, String version) {
+    public Tracing(TraceTerms config, String node, String version) {
         this.node = node;
-        SpanExporter exporter = terms.isZipkin()
-                ? new ZipkinExporter(terms.endpoint(), SEND_TIMEOUT)
+        SpanExporter exporter = config.isZipkin()
+                ? new ZipkinExporter(config.endpoint(), SEND_TIMEOUT)
                 : OtlpHttpSpanExporter.builder()
-                        .setEndpoint(terms.endpoint().toString())
+                        .setEndpoint(config.endpoint().toString())
                         .setTimeout(SEND_TIMEOUT)
                         .build();
         this.provider = SdkTracerProvider.builder()
@@ -67,10 +67,10 @@ public final class Tracing implements AutoCloseable {
                         .put("service.instance.id", node)
                         .put("service.version", version)
                         .build())
-                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(terms.share())))
+                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(config.share())))
                 .addSpanProcessor(BatchSpanProcessor.builder(exporter)
-                        .setMaxQueueSize(terms.spansQueuedMax())
-                        .setMaxExportBatchSize(Math.min(BATCH_MAX, terms.spansQueuedMax()))
+                        .setMaxQueueSize(config.spansQueuedMax())
+                        .setMaxExportBatchSize(Math.min(BATCH_MAX, config.spansQueuedMax()))
                         .setScheduleDelay(SEND_INTERVAL)
                         .setExporterTimeout(SEND_TIMEOUT)
                         .build())
@@ -85,7 +85,7 @@ public final class Tracing implements AutoCloseable {
      * @param traceParent the caller's {@code traceparent} value; ignored if it is malformed
      * @return the span, or null if the call is not sampled
      */
-    public @Nullable Span answering(String name, Optional<String> traceParent) {
+    public @Nullable Span startServerSpan(String name, Optional<String> traceParent) {
         Context parent = traceParent
                 .map(text -> W3CTraceContextPropagator.getInstance().extract(Context.root(), text, PARENT))
                 .orElse(Context.root());
@@ -115,7 +115,7 @@ public final class Tracing implements AutoCloseable {
         }
 
         @Override
-        public Span asking(String name, String other) {
+        public Span startClientSpan(String name, String other) {
             return new Recorded(tracer.spanBuilder(name)
                     .setSpanKind(SpanKind.CLIENT)
                     .setParent(Context.root().with(span))

@@ -13,50 +13,50 @@ final class PendingChanges {
     private static final int ENTRIES_MAX = 100_000;
 
     private final Set<String> entries = new HashSet<>();
-    private boolean anything;
-    private boolean came;
-    private boolean told;
+    private boolean allChanged;
+    private boolean addedOrRemoved;
+    private boolean scheduled;
 
     /**
      * A batch of accumulated changes.
      *
      * @param entries the entries that changed
-     * @param anything whether any other entry may have changed too
-     * @param came whether entries may have been added or removed
+     * @param allChanged whether any other entry may have changed too
+     * @param addedOrRemoved whether entries may have been added or removed
      */
-    record Taken(List<String> entries, boolean anything, boolean came) {}
+    record Batch(List<String> entries, boolean allChanged, boolean addedOrRemoved) {}
 
     /** @return whether this is the first change since the last drain, in which case the caller must schedule one */
-    synchronized boolean note(List<LoggedChange> changes) {
+    synchronized boolean add(List<LoggedChange> changes) {
         for (LoggedChange change : changes) {
             entries.add(change.entry());
-            came |= change.kind() != LoggedChange.Kind.TOUCHED;
+            addedOrRemoved |= change.kind() != LoggedChange.Kind.TOUCHED;
         }
         if (entries.size() > ENTRIES_MAX) {
             entries.clear();
-            anything = true;
+            allChanged = true;
         }
-        return tell();
+        return markScheduled();
     }
 
-    /** Records that anything may have changed. Returns the same as {@link #note}. */
-    synchronized boolean noteAnything() {
-        anything = true;
-        return tell();
+    /** Records that anything may have changed. Returns the same as {@link #add}. */
+    synchronized boolean markAllChanged() {
+        allChanged = true;
+        return markScheduled();
     }
 
-    private boolean tell() {
-        boolean first = !told;
-        told = true;
+    private boolean markScheduled() {
+        boolean first = !scheduled;
+        scheduled = true;
         return first;
     }
 
-    synchronized Taken take() {
-        Taken taken = new Taken(List.copyOf(entries), anything, came || anything);
+    synchronized Batch drain() {
+        Batch batch = new Batch(List.copyOf(entries), allChanged, addedOrRemoved || allChanged);
         entries.clear();
-        anything = false;
-        came = false;
-        told = false;
-        return taken;
+        allChanged = false;
+        addedOrRemoved = false;
+        scheduled = false;
+        return batch;
     }
 }

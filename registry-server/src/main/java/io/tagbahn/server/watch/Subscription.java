@@ -16,18 +16,18 @@ final class Subscription {
     final Set<Reader> readers = new LinkedHashSet<>();
 
     @Nullable
-    WatchAnswer answer;
+    WatchAnswer result;
 
-    boolean asking;
+    boolean running;
     /** Whether something changed after the query started. */
-    boolean again;
+    boolean rerun;
 
-    long askedNanos;
+    long startedNanos;
     long degradedSinceNanos;
     /** Whether the last result was incomplete. */
     boolean degraded;
-    /** Whether {@link #answer} is older than the last run of the query. */
-    boolean behind;
+    /** Whether {@link #result} is older than the last run of the query. */
+    boolean stale;
     /** Why the last run failed, if it did. */
     @Nullable
     Throwable failure;
@@ -46,23 +46,23 @@ final class Subscription {
         private static final String UNKNOWN = "";
 
         final Optional<String> token;
-        final CompletableFuture<WatchHub.Told> told = new CompletableFuture<>();
+        final CompletableFuture<WatchHub.Update> response = new CompletableFuture<>();
         final Duration wait;
         /** Total time limit for obtaining any result. */
-        final Duration patience;
+        final Duration timeout;
 
         Scheduler.@Nullable Scheduled end;
         /** Whether the reader's token has been compared with a result. */
-        boolean looked;
+        boolean compared;
         /** Whether the reader arrived after the running query started. */
         boolean late;
         /** Whether the wait has elapsed, so that the next result completes the poll even if it is unchanged. */
-        boolean over;
+        boolean waitElapsed;
 
-        Reader(Optional<String> token, Duration wait, Duration patience) {
+        Reader(Optional<String> token, Duration wait, Duration timeout) {
             this.token = token.map(text -> text.length() > TOKEN_CHARS_MAX ? UNKNOWN : text);
             this.wait = wait;
-            this.patience = patience;
+            this.timeout = timeout;
         }
     }
 }

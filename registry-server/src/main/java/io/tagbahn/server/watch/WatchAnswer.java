@@ -33,7 +33,7 @@ public sealed interface WatchAnswer {
     }
 
     /** The result of an exact lookup. */
-    record Found(LookupResult found, String token) implements WatchAnswer {
+    record Exact(LookupResult found, String token) implements WatchAnswer {
 
         @Override
         public boolean degraded() {
@@ -61,7 +61,7 @@ public sealed interface WatchAnswer {
     }
 
     /** The result of a semantic query. */
-    record Matched(SemanticLookupResult found, String token) implements WatchAnswer {
+    record Semantic(SemanticLookupResult found, String token) implements WatchAnswer {
 
         @Override
         public boolean degraded() {
@@ -91,7 +91,7 @@ public sealed interface WatchAnswer {
         for (List<InstanceView> peers : found.peers()) {
             hash = ContentHash.mixed(hash, hash(peers));
         }
-        return new Found(found, token(hash));
+        return new Exact(found, token(hash));
     }
 
     /** The token excludes diagnostics and the ontology version, so changes to those do not wake readers. */
@@ -106,7 +106,7 @@ public sealed interface WatchAnswer {
             }
             hash = ContentHash.mixed(hash, hash(each.peers()));
         }
-        return new Matched(found, token(hash));
+        return new Semantic(found, token(hash));
     }
 
     private static long bytes(List<InstanceView> peers) {

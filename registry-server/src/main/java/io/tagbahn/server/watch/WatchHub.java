@@ -47,51 +47,51 @@ public final class WatchHub implements AutoCloseable {
      * Changes within this window are coalesced into one run. It grows with the number of readers, to limit the response
      * rate.
      */
-    private static final Duration MERGED = Duration.ofMillis(50);
+    private static final Duration COALESCE = Duration.ofMillis(50);
 
-    private static final Duration MERGED_PER_READER = Duration.ofNanos(100_000);
-    private static final Duration MERGED_MAX = Duration.ofSeconds(1);
+    private static final Duration COALESCE_PER_READER = Duration.ofNanos(100_000);
+    private static final Duration COALESCE_MAX = Duration.ofSeconds(1);
     /** How long a subscription without readers is kept for the next poll. */
-    private static final Duration KEPT = Duration.ofSeconds(15);
+    private static final Duration IDLE_RETENTION = Duration.ofSeconds(15);
     /** How long an incomplete result is withheld from readers that already have one. Longer than the query timeout. */
     private static final Duration DEGRADED = Duration.ofSeconds(6);
 
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration AGAIN = Duration.ofMillis(250);
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration ASKING = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
     /** Maximum concurrent queries. */
-    private static final int ASKED_MAX = 8;
+    private static final int RUNNING_MAX = 8;
 
     private final Cluster cluster;
     private final ClusterInference inference;
-    private final WatchTerms terms;
+    private final WatchTerms config;
     private final LongSupplier ticker;
     private final WatchThread thread;
     private final ChangeFeed feed;
-    private final PendingChanges noted = new PendingChanges();
+    private final PendingChanges pending = new PendingChanges();
     private final EntryWaiters entryWaiters;
 
     // This and the following fields are confined to the watch thread.
-    private final Map<WatchTarget, Subscription> watched = new HashMap<>();
+    private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
     private final WatchIndex index = new WatchIndex();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private String closureVersion = "";
-    private int asked;
+    private int runningQueries;
     private int readers;
     private long bytes;
-    private boolean askingSoon;
+    private boolean runScheduled;
     private boolean stopping;
-    private long lookedNanos;
+    private long polledNanos;
 
     /** Creates a hub with its own thread. */
-    public WatchHub(Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker) {
+    public WatchHub(Cluster cluster, ClusterInference inference, WatchTerms config, LongSupplier ticker) {
         this(
                 cluster,
                 inference,
-                terms,
+                config,
                 ticker,
                 new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
     }
@@ -99,42 +99,42 @@ public final class WatchHub implements AutoCloseable {
     private WatchHub(
             Cluster cluster,
             ClusterInference inference,
-            WatchTerms terms,
+            WatchTerms config,
             LongSupplier ticker,
             ThreadScheduler thread) {
-        this(cluster, inference, terms, ticker, thread, thread::close);
+        this(cluster, inference, config, ticker, thread, thread::close);
     }
 
     /** @param timer runs all tasks, one at a time; the hub does not close it */
     public WatchHub(
-            Cluster cluster, ClusterInference inference, WatchTerms terms, LongSupplier ticker, Scheduler timer) {
-        this(cluster, inference, terms, ticker, timer, () -> {});
+            Cluster cluster, ClusterInference inference, WatchTerms config, LongSupplier ticker, Scheduler timer) {
+        this(cluster, inference, config, ticker, timer, () -> {});
     }
 
     private WatchHub(
             Cluster cluster,
             ClusterInference inference,
-            WatchTerms terms,
+            WatchTerms config,
             LongSupplier ticker,
             Scheduler timer,
             Runnable endTimer) {
         this.cluster = cluster;
         this.inference = inference;
-        this.terms = terms;
+        this.config = config;
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
         this.entryWaiters = new EntryWaiters(thread);
         this.feed = cluster.feed(new ChangeFeed.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
-                if (noted.note(changes)) {
+                if (pending.add(changes)) {
                     takeSoon();
                 }
             }
 
             @Override
             public void missed() {
-                if (noted.noteAnything()) {
+                if (pending.markAllChanged()) {
                     takeSoon();
                 }
             }
@@ -151,7 +151,7 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** The response to a long poll: the current token, and the result if it changed. */
-    public record Told(String token, Optional<WatchAnswer> answer) {}
+    public record Update(String token, Optional<WatchAnswer> answer) {}
 
     // ------------------------------------------------------------ readers
 
@@ -160,19 +160,19 @@ public final class WatchHub implements AutoCloseable {
      *
      * @param token the token of the reader's current result
      * @param wait how long to wait for a change; the current result is checked even if this is zero
-     * @param patience total time limit
+     * @param timeout total time limit
      * @return an update, without a result if nothing changed in time
      */
-    public CompletionStage<Told> watch(WatchTarget target, Optional<String> token, Duration wait, Duration patience) {
-        Subscription.Reader reader = new Subscription.Reader(token, wait, patience);
-        thread.submit(reader.told, () -> arrive(target, reader));
-        return reader.told;
+    public CompletionStage<Update> watch(WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
+        Subscription.Reader reader = new Subscription.Reader(token, wait, timeout);
+        thread.submit(reader.response, () -> arrive(target, reader));
+        return reader.response;
     }
 
-    public CompletionStage<WatchStats> figures() {
-        CompletableFuture<WatchStats> figures = new CompletableFuture<>();
-        thread.submit(figures, () -> figures.complete(new WatchStats(watched.size(), readers, bytes)));
-        return figures;
+    public CompletionStage<WatchStats> stats() {
+        CompletableFuture<WatchStats> stats = new CompletableFuture<>();
+        thread.submit(stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes)));
+        return stats;
     }
 
     /** Returns a counter for {@link #awaitEntries} that increases whenever entries are added or removed on any node. */
@@ -202,12 +202,12 @@ public final class WatchHub implements AutoCloseable {
 
     private void arrive(WatchTarget target, Subscription.Reader reader) {
         if (stopping) {
-            reader.told.completeExceptionally(WatchThread.stopping());
+            reader.response.completeExceptionally(WatchThread.stopping());
             return;
         }
-        Subscription of = watched.get(target);
-        if (isFull() || (of == null && !hasRoomFor(target))) {
-            reader.told.completeExceptionally(tooMany());
+        Subscription of = subscriptions.get(target);
+        if (isFull() || (of == null && !hasCapacityFor(target))) {
+            reader.response.completeExceptionally(tooMany());
             return;
         }
         feed.request();
@@ -217,36 +217,37 @@ public final class WatchHub implements AutoCloseable {
         }
         if (of == null) {
             of = new Subscription(target);
-            watched.put(target, of);
+            subscriptions.put(target, of);
             bytes += target.bytes();
             index.add(target);
             due.add(of);
         }
-        Subscription question = of;
+        Subscription subscription = of;
         readers++;
-        question.readers.add(reader);
-        reader.end =
-                thread.later(reader.token.isPresent() ? reader.wait : reader.patience, () -> timeOut(question, reader));
-        WatchAnswer answer = question.answer;
-        boolean isKnown = !question.asking && !question.behind && !due.contains(question) && feed.isComplete();
-        if (answer != null && isKnown && reader.token.isPresent()) {
-            tell(question, reader, answer);
-        } else if (!question.asking) {
-            due.add(question); // Query now, so that a new reader sees its own recent writes: the feed reports them
-            // slightly later.
-            ask();
+        subscription.readers.add(reader);
+        reader.end = thread.later(
+                reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));
+        WatchAnswer result = subscription.result;
+        boolean isKnown =
+                !subscription.running && !subscription.stale && !due.contains(subscription) && feed.isComplete();
+        if (result != null && isKnown && reader.token.isPresent()) {
+            deliver(subscription, reader, result);
+        } else if (!subscription.running) {
+            // Query now, so that a new reader sees its own recent writes, which the feed reports slightly later.
+            due.add(subscription);
+            runDue();
         } else {
-            question.again = true;
+            subscription.rerun = true;
             reader.late = true; // the running query may predate this reader's request
         }
     }
 
     private boolean isFull() {
-        return readers + entryWaiters.count() >= terms.readersMax();
+        return readers + entryWaiters.count() >= config.readersMax();
     }
 
-    private boolean hasRoomFor(WatchTarget target) {
-        return watched.size() < terms.targetsMax() && bytes + target.bytes() <= terms.bytesMax();
+    private boolean hasCapacityFor(WatchTarget target) {
+        return subscriptions.size() < config.targetsMax() && bytes + target.bytes() <= config.bytesMax();
     }
 
     private static Overloaded tooMany() {
@@ -254,225 +255,229 @@ public final class WatchHub implements AutoCloseable {
                 "too many watches on this node; retry on another node", Signal.TRY_ELSEWHERE, Optional.empty());
     }
 
-    private void tell(Subscription question, Subscription.Reader reader, WatchAnswer answer) {
-        reader.looked = true;
-        if (!reader.token.equals(Optional.of(answer.token()))) {
-            leave(question, reader);
-            reader.told.complete(new Told(answer.token(), Optional.of(answer)));
-        } else if (reader.over) {
-            timeOut(question, reader);
+    private void deliver(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
+        reader.compared = true;
+        if (!reader.token.equals(Optional.of(result.token()))) {
+            leave(subscription, reader);
+            reader.response.complete(new Update(result.token(), Optional.of(result)));
+        } else if (reader.waitElapsed) {
+            timeOut(subscription, reader);
         }
     }
 
-    private void timeOut(Subscription question, Subscription.Reader reader) {
-        Duration left = reader.patience.minus(reader.wait);
-        boolean isKnown = reader.looked && question.failure == null;
-        if (!isKnown && !reader.over && left.compareTo(Duration.ZERO) > 0 && reader.token.isPresent()) {
-            reader.over = true;
-            reader.end = thread.later(left, () -> timeOut(question, reader));
+    private void timeOut(Subscription subscription, Subscription.Reader reader) {
+        Duration left = reader.timeout.minus(reader.wait);
+        boolean isKnown = reader.compared && subscription.failure == null;
+        if (!isKnown && !reader.waitElapsed && left.compareTo(Duration.ZERO) > 0 && reader.token.isPresent()) {
+            reader.waitElapsed = true;
+            reader.end = thread.later(left, () -> timeOut(subscription, reader));
             return;
         }
-        leave(question, reader);
+        leave(subscription, reader);
         if (reader.token.isPresent() && isKnown) {
-            reader.told.complete(new Told(reader.token.get(), Optional.empty()));
+            reader.response.complete(new Update(reader.token.get(), Optional.empty()));
         } else {
             // This node cannot tell whether the result changed, but another node may.
-            Throwable failure = question.failure;
-            reader.told.completeExceptionally(
+            Throwable failure = subscription.failure;
+            reader.response.completeExceptionally(
                     failure != null
                             ? failure
                             : new NotReady("watch timed out before a result was available", Optional.empty()));
         }
     }
 
-    private void leave(Subscription question, Subscription.Reader reader) {
-        if (question.readers.remove(reader)) {
+    private void leave(Subscription subscription, Subscription.Reader reader) {
+        if (subscription.readers.remove(reader)) {
             readers--;
             if (reader.end != null) {
                 reader.end.cancel();
             }
-            question.idleSinceNanos = ticker.getAsLong();
+            subscription.idleSinceNanos = ticker.getAsLong();
         }
     }
 
     // ------------------------------------------------------------ changes
 
     private void takeSoon() {
-        thread.submit(() -> thread.soon(MERGED, this::takeChanges));
+        thread.submit(() -> thread.soon(COALESCE, this::takeChanges));
     }
 
     private void takeChanges() {
-        PendingChanges.Taken taken = noted.take();
-        if (taken.anything()) {
-            due.addAll(watched.values());
+        PendingChanges.Batch batch = pending.drain();
+        if (batch.allChanged()) {
+            due.addAll(subscriptions.values());
         } else {
-            addDue(concerned(taken.entries()));
+            addDue(affected(batch.entries()));
         }
-        if (taken.came()) {
+        if (batch.addedOrRemoved()) {
             entryWaiters.wake();
         }
-        ask();
+        runDue();
     }
 
-    private Collection<WatchTarget> concerned(List<String> entries) {
+    private Collection<WatchTarget> affected(List<String> entries) {
         try {
-            return index.concerned(entries);
+            return index.affected(entries);
         } catch (RuntimeException | Error e) {
             log.error("cannot determine which watches a change affects; rerunning all of them", e);
-            return List.copyOf(watched.keySet());
+            return List.copyOf(subscriptions.keySet());
         }
     }
 
     private void addDue(Collection<? extends WatchTarget> targets) {
         for (WatchTarget target : targets) {
-            Subscription question = watched.get(target);
-            if (question != null) {
-                due.add(question);
+            Subscription subscription = subscriptions.get(target);
+            if (subscription != null) {
+                due.add(subscription);
             }
         }
     }
 
     private void tick() {
         long nowNanos = ticker.getAsLong();
-        if (!watched.isEmpty() || entryWaiters.count() > 0) {
+        if (!subscriptions.isEmpty() || entryWaiters.count() > 0) {
             feed.request();
         }
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;
             index.closure(inference.closure());
-            addDue(index.meant());
+            addDue(index.semanticTargets());
         }
-        if (!feed.isComplete() && nowNanos - lookedNanos > LOOK.toNanos()) {
-            lookedNanos = nowNanos;
-            due.addAll(watched.values());
+        if (!feed.isComplete() && nowNanos - polledNanos > POLL_INTERVAL.toNanos()) {
+            polledNanos = nowNanos;
+            due.addAll(subscriptions.values());
         }
-        for (Iterator<Subscription> each = watched.values().iterator(); each.hasNext(); ) {
-            Subscription question = each.next();
-            if (question.readers.isEmpty() && !question.asking && nowNanos - question.idleSinceNanos > KEPT.toNanos()) {
+        for (Iterator<Subscription> each = subscriptions.values().iterator(); each.hasNext(); ) {
+            Subscription subscription = each.next();
+            if (subscription.readers.isEmpty()
+                    && !subscription.running
+                    && nowNanos - subscription.idleSinceNanos > IDLE_RETENTION.toNanos()) {
                 each.remove();
-                keep(question, null);
-                bytes -= question.target.bytes();
-                index.remove(question.target);
-                due.remove(question);
+                cache(subscription, null);
+                bytes -= subscription.target.bytes();
+                index.remove(subscription.target);
+                due.remove(subscription);
             }
         }
-        ask();
+        runDue();
     }
 
     // ------------------------------------------------------------ queries
 
     /** Starts the queries that are due, up to the concurrency limit. */
-    private void ask() {
+    private void runDue() {
         List<Subscription> now = new ArrayList<>();
         long nowNanos = ticker.getAsLong();
-        long mergedNanos = Math.min(MERGED_MAX.toNanos(), MERGED.toNanos() + readers * MERGED_PER_READER.toNanos());
+        long coalesceNanos =
+                Math.min(COALESCE_MAX.toNanos(), COALESCE.toNanos() + readers * COALESCE_PER_READER.toNanos());
         boolean early = false;
-        for (Iterator<Subscription> each = due.iterator(); each.hasNext() && asked + now.size() < ASKED_MAX; ) {
-            Subscription question = each.next();
-            boolean isEarly = question.answer != null && nowNanos - question.askedNanos < mergedNanos;
-            if (isEarly && !question.asking && !question.readers.isEmpty()) {
+        for (Iterator<Subscription> each = due.iterator();
+                each.hasNext() && runningQueries + now.size() < RUNNING_MAX; ) {
+            Subscription subscription = each.next();
+            boolean isEarly = subscription.result != null && nowNanos - subscription.startedNanos < coalesceNanos;
+            if (isEarly && !subscription.running && !subscription.readers.isEmpty()) {
                 early = true;
-            } else if (question.asking) {
-                question.again = true;
+            } else if (subscription.running) {
+                subscription.rerun = true;
                 each.remove();
-            } else if (question.readers.isEmpty()) {
-                keep(question, null); // the next reader reruns the query
+            } else if (subscription.readers.isEmpty()) {
+                cache(subscription, null); // the next reader reruns the query
                 each.remove();
             } else {
                 each.remove();
-                now.add(question);
+                now.add(subscription);
             }
         }
-        now.forEach(this::ask);
-        if (early && !askingSoon) {
-            askingSoon = true;
-            thread.soon(MERGED, () -> {
-                askingSoon = false;
-                ask();
+        now.forEach(this::runQuery);
+        if (early && !runScheduled) {
+            runScheduled = true;
+            thread.soon(COALESCE, () -> {
+                runScheduled = false;
+                runDue();
             });
         }
     }
 
-    private void ask(Subscription question) {
-        asked++;
-        question.asking = true;
-        question.again = false;
-        question.askedNanos = ticker.getAsLong();
-        long deadlineNanos = question.askedNanos + ASKING.toNanos();
-        CompletionStage<WatchAnswer> answer;
+    private void runQuery(Subscription subscription) {
+        runningQueries++;
+        subscription.running = true;
+        subscription.rerun = false;
+        subscription.startedNanos = ticker.getAsLong();
+        long deadlineNanos = subscription.startedNanos + QUERY_TIMEOUT.toNanos();
+        CompletionStage<WatchAnswer> result;
         try {
-            answer = question(question.target, deadlineNanos);
+            result = execute(subscription.target, deadlineNanos);
         } catch (RuntimeException | Error e) { // Otherwise the query would be marked as running forever.
-            answer = CompletableFuture.failedFuture(e);
+            result = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((value, error) -> thread.submit(() -> answered(question, value, error)));
+        result.whenComplete((value, error) -> thread.submit(() -> onQueryDone(subscription, value, error)));
     }
 
-    private CompletionStage<WatchAnswer> question(WatchTarget target, long deadlineNanos) {
+    private CompletionStage<WatchAnswer> execute(WatchTarget target, long deadlineNanos) {
         if (target instanceof WatchTarget.Entries entries) {
             return cluster.find(entries.entries(), feed.followed(), deadlineNanos)
                     .thenApply(WatchAnswer::of);
         }
-        if (target instanceof WatchTarget.Meant meant) {
-            return inference.match(meant.query(), deadlineNanos).thenApply(WatchAnswer::of);
+        if (target instanceof WatchTarget.Semantic semantic) {
+            return inference.match(semantic.query(), deadlineNanos).thenApply(WatchAnswer::of);
         }
         throw new IllegalArgumentException("unknown watch target: " + target);
     }
 
-    private void answered(Subscription question, @Nullable WatchAnswer answer, @Nullable Throwable error) {
-        asked--;
-        question.asking = false;
+    private void onQueryDone(Subscription subscription, @Nullable WatchAnswer result, @Nullable Throwable error) {
+        runningQueries--;
+        subscription.running = false;
         long nowNanos = ticker.getAsLong();
-        if (error != null || answer == null) {
-            failed(question, error == null ? unanswered() : Futures.cause(error));
-        } else if (!answer.isKnown()) {
-            failed(question, unanswered());
+        if (error != null || result == null) {
+            failed(subscription, error == null ? unreachable() : Futures.cause(error));
+        } else if (!result.isKnown()) {
+            failed(subscription, unreachable());
         } else {
-            take(question, answer, nowNanos);
+            onResult(subscription, result, nowNanos);
         }
-        ask();
+        runDue();
     }
 
-    private void take(Subscription question, WatchAnswer answer, long nowNanos) {
-        question.failure = null;
-        question.behind = answer.degraded() && isHeldBack(question, nowNanos);
-        question.degraded = answer.degraded();
-        if (!question.behind) {
-            keep(question, answer);
+    private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
+        subscription.failure = null;
+        subscription.stale = result.degraded() && isHeldBack(subscription, nowNanos);
+        subscription.degraded = result.degraded();
+        if (!subscription.stale) {
+            cache(subscription, result);
         }
-        for (Subscription.Reader reader : List.copyOf(question.readers)) {
-            boolean isOlder = reader.late && question.again && !answer.degraded();
+        for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
+            boolean isOlder = reader.late && subscription.rerun && !result.degraded();
             reader.late = false;
-            if (!isOlder && (!question.behind || reader.token.isEmpty())) {
-                tell(question, reader, answer);
+            if (!isOlder && (!subscription.stale || reader.token.isEmpty())) {
+                deliver(subscription, reader, result);
             }
         }
-        if (answer.degraded()) {
-            askLater(question, AGAIN);
-        } else if (question.again) {
-            askLater(question, MERGED);
-        } else if (!feed.followed().containsAll(answer.by())) {
-            askLater(question, LOOK); // the feed does not follow a node that responded
+        if (result.degraded()) {
+            rerunLater(subscription, RETRY_DELAY);
+        } else if (subscription.rerun) {
+            rerunLater(subscription, COALESCE);
+        } else if (!feed.followed().containsAll(result.by())) {
+            rerunLater(subscription, POLL_INTERVAL); // the feed does not follow a node that responded
         }
     }
 
     /** Caches a result for later readers if it fits in the memory limit. */
-    private void keep(Subscription question, @Nullable WatchAnswer answer) {
-        bytes -= question.answer == null ? 0 : question.answer.bytes();
-        question.answer = answer != null && bytes + answer.bytes() <= terms.bytesMax() ? answer : null;
-        bytes += question.answer == null ? 0 : question.answer.bytes();
+    private void cache(Subscription subscription, @Nullable WatchAnswer result) {
+        bytes -= subscription.result == null ? 0 : subscription.result.bytes();
+        subscription.result = result != null && bytes + result.bytes() <= config.bytesMax() ? result : null;
+        bytes += subscription.result == null ? 0 : subscription.result.bytes();
     }
 
     /** A briefly incomplete result would look like a removal to a reader that has a complete one. */
-    private static boolean isHeldBack(Subscription question, long nowNanos) {
-        if (!question.degraded) {
-            question.degradedSinceNanos = nowNanos;
+    private static boolean isHeldBack(Subscription subscription, long nowNanos) {
+        if (!subscription.degraded) {
+            subscription.degradedSinceNanos = nowNanos;
         }
-        return nowNanos - question.degradedSinceNanos < DEGRADED.toNanos();
+        return nowNanos - subscription.degradedSinceNanos < DEGRADED.toNanos();
     }
 
-    private static NotReady unanswered() {
+    private static NotReady unreachable() {
         return new NotReady("no owner of the watched data is reachable", Optional.empty());
     }
 
@@ -480,26 +485,26 @@ public final class WatchHub implements AutoCloseable {
      * After a transient failure, readers that have a result keep waiting. A permanent failure is reported to all
      * readers.
      */
-    private void failed(Subscription question, Throwable failure) {
-        boolean isForGood = failure instanceof InvalidArgument;
-        question.behind = true;
-        question.failure = failure;
-        for (Subscription.Reader reader : List.copyOf(question.readers)) {
-            if (isForGood || reader.token.isEmpty()) {
-                leave(question, reader);
-                reader.told.completeExceptionally(failure);
+    private void failed(Subscription subscription, Throwable failure) {
+        boolean isPermanent = failure instanceof InvalidArgument;
+        subscription.stale = true;
+        subscription.failure = failure;
+        for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
+            if (isPermanent || reader.token.isEmpty()) {
+                leave(subscription, reader);
+                reader.response.completeExceptionally(failure);
             }
         }
-        if (!isForGood) {
-            askLater(question, AGAIN);
+        if (!isPermanent) {
+            rerunLater(subscription, RETRY_DELAY);
         }
     }
 
-    private void askLater(Subscription question, Duration delay) {
+    private void rerunLater(Subscription subscription, Duration delay) {
         thread.soon(delay, () -> {
-            if (watched.get(question.target) == question) {
-                due.add(question);
-                ask();
+            if (subscriptions.get(subscription.target) == subscription) {
+                due.add(subscription);
+                runDue();
             }
         });
     }
@@ -515,10 +520,10 @@ public final class WatchHub implements AutoCloseable {
 
     private void stop() {
         stopping = true;
-        for (Subscription question : watched.values()) {
-            for (Subscription.Reader reader : List.copyOf(question.readers)) {
-                leave(question, reader);
-                reader.told.completeExceptionally(WatchThread.stopping());
+        for (Subscription subscription : subscriptions.values()) {
+            for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
+                leave(subscription, reader);
+                reader.response.completeExceptionally(WatchThread.stopping());
             }
         }
         entryWaiters.stop();

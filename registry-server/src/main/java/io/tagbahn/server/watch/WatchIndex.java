@@ -29,12 +29,12 @@ final class WatchIndex {
 
     private final Map<String, Set<WatchTarget>> byEntry = new HashMap<>();
     /** Semantic queries by their own term. */
-    private final Map<String, Set<WatchTarget.Meant>> byTerm = new HashMap<>();
+    private final Map<String, Set<WatchTarget.Semantic>> byTerm = new HashMap<>();
     /** Semantic queries by every term that is broader than their own. */
-    private final Map<String, Set<WatchTarget.Meant>> byBroader = new HashMap<>();
+    private final Map<String, Set<WatchTarget.Semantic>> byBroader = new HashMap<>();
 
-    private final Set<WatchTarget.Meant> byNothing = new HashSet<>();
-    private final Set<WatchTarget.Meant> meant = new HashSet<>();
+    private final Set<WatchTarget.Semantic> byNothing = new HashSet<>();
+    private final Set<WatchTarget.Semantic> semanticTargets = new HashSet<>();
     private Closure closure = Closure.empty();
 
     /** Sets the closure, and reindexes the semantic queries if it changed. */
@@ -42,7 +42,7 @@ final class WatchIndex {
         if (closure.version().equals(now.version())) {
             return;
         }
-        Set<WatchTarget.Meant> all = new HashSet<>(meant);
+        Set<WatchTarget.Semantic> all = new HashSet<>(semanticTargets);
         all.forEach(this::remove);
         closure = now;
         all.forEach(this::add);
@@ -51,37 +51,37 @@ final class WatchIndex {
     void add(WatchTarget target) {
         if (target instanceof WatchTarget.Entries entries) {
             entries.entries().forEach(entry -> put(byEntry, entry, target));
-        } else if (target instanceof WatchTarget.Meant question) {
-            meant.add(question);
-            file(question, true);
+        } else if (target instanceof WatchTarget.Semantic semantic) {
+            semanticTargets.add(semantic);
+            file(semantic, true);
         }
     }
 
     void remove(WatchTarget target) {
         if (target instanceof WatchTarget.Entries entries) {
             entries.entries().forEach(entry -> take(byEntry, entry, target));
-        } else if (target instanceof WatchTarget.Meant question) {
-            meant.remove(question);
-            file(question, false);
+        } else if (target instanceof WatchTarget.Semantic semantic) {
+            semanticTargets.remove(semantic);
+            file(semantic, false);
         }
     }
 
-    private void file(WatchTarget.Meant question, boolean in) {
-        Optional<Iri> term = term(question.query().pattern());
+    private void file(WatchTarget.Semantic semantic, boolean in) {
+        Optional<Iri> term = term(semantic.query().pattern());
         if (term.isEmpty()) {
             if (in) {
-                byNothing.add(question);
+                byNothing.add(semantic);
             } else {
-                byNothing.remove(question);
+                byNothing.remove(semantic);
             }
             return;
         }
-        MatchMode mode = question.query().mode();
+        MatchMode mode = semantic.query().mode();
         if (mode != MatchMode.COVER) {
-            file(byTerm, term.get().ntriples(), question, in);
+            file(byTerm, term.get().ntriples(), semantic, in);
         }
         if (mode != MatchMode.SPECIALISE) {
-            closure.termsAnswered(term.get()).forEach(broader -> file(byBroader, broader, question, in));
+            closure.termsAnswered(term.get()).forEach(broader -> file(byBroader, broader, semantic, in));
         }
     }
 
@@ -123,19 +123,19 @@ final class WatchIndex {
     }
 
     /** Returns the queries whose results may have changed. */
-    Set<WatchTarget> concerned(Collection<String> entries) {
-        Set<WatchTarget> concerned = new HashSet<>();
-        entries.forEach(entry -> concerned.addAll(byEntry.getOrDefault(entry, Set.of())));
-        if (!meant.isEmpty()) {
-            addMeant(entries, concerned);
+    Set<WatchTarget> affected(Collection<String> entries) {
+        Set<WatchTarget> affected = new HashSet<>();
+        entries.forEach(entry -> affected.addAll(byEntry.getOrDefault(entry, Set.of())));
+        if (!semanticTargets.isEmpty()) {
+            addSemantic(entries, affected);
         }
-        return concerned;
+        return affected;
     }
 
     /** Matching the changed tags locally is cheaper than rerunning a query on all nodes. */
-    private void addMeant(Collection<String> entries, Set<WatchTarget> concerned) {
+    private void addSemantic(Collection<String> entries, Set<WatchTarget> affected) {
         List<Tag> tags = new ArrayList<>();
-        Set<WatchTarget.Meant> candidates = new HashSet<>(byNothing);
+        Set<WatchTarget.Semantic> candidates = new HashSet<>(byNothing);
         for (String entry : entries) {
             parsed(entry).ifPresent(tag -> {
                 tags.add(tag);
@@ -145,8 +145,8 @@ final class WatchIndex {
         if (!candidates.isEmpty()) {
             TagIndex changed = TagIndex.of(closure, tags);
             candidates.stream()
-                    .filter(question -> changed.hasMatch(question.query()))
-                    .forEach(concerned::add);
+                    .filter(semantic -> changed.hasMatch(semantic.query()))
+                    .forEach(affected::add);
         }
     }
 
@@ -158,7 +158,7 @@ final class WatchIndex {
         }
     }
 
-    private void addCandidates(Tag tag, Set<WatchTarget.Meant> candidates) {
+    private void addCandidates(Tag tag, Set<WatchTarget.Semantic> candidates) {
         if (!byTerm.isEmpty()) {
             closure.termsAnswered(tag).forEach(term -> candidates.addAll(byTerm.getOrDefault(term, Set.of())));
         }
@@ -167,7 +167,7 @@ final class WatchIndex {
         }
     }
 
-    Set<WatchTarget.Meant> meant() {
-        return meant;
+    Set<WatchTarget.Semantic> semanticTargets() {
+        return semanticTargets;
     }
 }

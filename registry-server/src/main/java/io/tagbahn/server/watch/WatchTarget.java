@@ -37,7 +37,7 @@ public sealed interface WatchTarget {
     }
 
     /** A semantic query. */
-    record Meant(MatchQuery query, Optional<Locality> near) implements WatchTarget {
+    record Semantic(MatchQuery query, Optional<Locality> near) implements WatchTarget {
 
         @Override
         public long bytes() {

@@ -34,9 +34,9 @@ class AccessTest {
     private TokenSet tokens = TokenSet.EMPTY;
     private final Access access = new Access(AccessMode.TOKENS, false, () -> tokens, () -> knows, () -> now);
 
-    private Token.Made made(Optional<Duration> ttl) {
+    private Token.Created made(Optional<Duration> ttl) {
         TokenRequest request = new TokenRequest(Set.of(Scope.READ), TokenLimits.NONE, ttl, Optional.empty());
-        Token.Made made = Token.make(request, Token.BOOTSTRAP, now, random);
+        Token.Created made = Token.create(request, Token.BOOTSTRAP, now, random);
         tokens = tokens.with(List.of(made.token()));
         return made;
     }
@@ -50,7 +50,7 @@ class AccessTest {
 
     @Test
     void tokenIsKnownByItsText() {
-        Token.Made made = made(Optional.empty());
+        Token.Created made = made(Optional.empty());
         assertThat(made.text().reveal()).matches("tgb_[a-z2-7]{10}_[a-z2-7]{32}");
         Principal caller = access.caller(Optional.of(made.text().reveal()));
         assertThat(caller.id()).isEqualTo(made.token().id());
@@ -96,7 +96,7 @@ class AccessTest {
 
     @Test
     void revokedTokenHoldsNoMoreAndWhoWaitsIsLookedAtAgain() {
-        Token.Made made = made(Optional.empty());
+        Token.Created made = made(Optional.empty());
         Principal caller = access.caller(Optional.of(made.text().reveal()));
         access.recheck(caller);
         tokens = tokens.with(List.of(made.token().revokedAt(now)));
@@ -127,14 +127,14 @@ class AccessTest {
 
     @Test
     void textOfATokenIsInNothingThatIsWritten() {
-        Token.Made made = made(Optional.empty());
+        Token.Created made = made(Optional.empty());
         String text = made.text().reveal();
         String secret = text.substring(15);
         assertThat(List.of(
                         made.toString(),
                         made.text().toString(),
                         made.token().toString(),
-                        made.told(List.of()).toString(),
+                        made.toNewToken(List.of()).toString(),
                         TokenLine.of(made.token()),
                         access.caller(Optional.of(text)).toString()))
                 .noneMatch(written -> written.contains(secret));

@@ -60,7 +60,7 @@ class PermissionsTest {
     private static Principal limited(TokenLimits limits) {
         TokenRequest request = new TokenRequest(
                 Set.of(Scope.READ, Scope.REGISTER, Scope.OPERATE), limits, Optional.empty(), Optional.empty());
-        return new Principal(Token.make(request, "test", Instant.EPOCH, new SplittableRandom(1))
+        return new Principal(Token.create(request, "test", Instant.EPOCH, new SplittableRandom(1))
                 .token());
     }
 
@@ -208,13 +208,13 @@ class PermissionsTest {
     @Test
     void whatAnotherServiceRegisteredIsNotTouched() {
         Instance stored = Instance.of(new ServiceName("payments"), HostPort.parse("10.0.0.1:80"));
-        assertThatThrownBy(() -> Permissions.touch(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
+        assertThatThrownBy(() -> Permissions.modify(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class)
                 .hasMessageContaining("payments/10.0.0.1:80");
-        assertThatThrownBy(() -> Permissions.touch(stored, List.of(NS + "Payment", "payments"))
+        assertThatThrownBy(() -> Permissions.modify(stored, List.of(NS + "Payment", "payments"))
                         .check(BOOKS, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class);
-        Permissions.touch(stored, List.of(NS + "Novel", "payments")).check(BOOKS, () -> CLOSURE);
+        Permissions.modify(stored, List.of(NS + "Novel", "payments")).check(BOOKS, () -> CLOSURE);
     }
 
     @Test

@@ -26,7 +26,7 @@ class TokenSetTest {
     private final Random random = new Random(11);
 
     private Token token(TokenLimits limits, Optional<Duration> ttl, Optional<String> note) {
-        return Token.make(
+        return Token.create(
                         new TokenRequest(Set.of(Scope.READ, Scope.REGISTER), limits, ttl, note),
                         "by,whom%",
                         NOW,
@@ -107,9 +107,8 @@ class TokenSetTest {
                 token(TokenLimits.NONE, Optional.empty(), Optional.empty()).revokedAt(NOW);
         Token ended = token(TokenLimits.NONE, Optional.of(Duration.ofSeconds(1)), Optional.empty());
         TokenSet set = TokenSet.EMPTY.with(List.of(holds, revoked, ended));
-        assertThat(set.without(NOW.plus(TokenSet.REMEMBERED)).size()).isEqualTo(3);
-        assertThat(set.without(NOW.plus(TokenSet.REMEMBERED).plusSeconds(2)).all())
-                .containsExactly(holds);
+        assertThat(set.purge(NOW.plus(TokenSet.RETENTION)).size()).isEqualTo(3);
+        assertThat(set.purge(NOW.plus(TokenSet.RETENTION).plusSeconds(2)).all()).containsExactly(holds);
     }
 
     @Test

@@ -21,7 +21,7 @@ final class AdaptiveConcurrencyLimitTest {
         long endNanos = nowNanos + length.toNanos();
         while (nowNanos < endNanos) {
             int begun = 0;
-            while (limit.hasRoom(Criticality.NORMAL)) {
+            while (limit.hasCapacity(Criticality.NORMAL)) {
                 limit.begin();
                 begun++;
             }
@@ -74,15 +74,15 @@ final class AdaptiveConcurrencyLimitTest {
     @Test
     void whatMattersLessFindsRoomForAShorterTime() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(100, FAST);
-        while (limit.hasRoom(Criticality.SHEDDABLE)) {
+        while (limit.hasCapacity(Criticality.SHEDDABLE)) {
             limit.begin();
         }
         assertThat(limit.waiting()).isEqualTo(80);
-        while (limit.hasRoom(Criticality.NORMAL)) {
+        while (limit.hasCapacity(Criticality.NORMAL)) {
             limit.begin();
         }
         assertThat(limit.waiting()).isEqualTo(100);
-        assertThat(limit.hasRoom(Criticality.CRITICAL)).isFalse();
+        assertThat(limit.hasCapacity(Criticality.CRITICAL)).isFalse();
     }
 
     @Test

@@ -152,17 +152,17 @@ final class LoopAdmissionTest {
     @Test
     void whatSaysThatItIsSheddableGoesBeforeOthersOfItsKind() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
-        assertThat(loop.admission().holds(Criticality.NORMAL, Criticality.SHEDDABLE))
+        assertThat(loop.admission().admitsDowngraded(Criticality.NORMAL, Criticality.SHEDDABLE))
                 .isTrue();
         loop.run(3 * SECOND, Map.of(Criticality.NORMAL, 0.9 * CAPACITY, Criticality.SHEDDABLE, 5 * CAPACITY));
         int held = 0;
         for (int i = 0; i < 1_000; i++) {
-            held += loop.admission().holds(Criticality.NORMAL, Criticality.SHEDDABLE) ? 1 : 0;
+            held += loop.admission().admitsDowngraded(Criticality.NORMAL, Criticality.SHEDDABLE) ? 1 : 0;
         }
         assertThat(held).isLessThan(100);
-        assertThat(loop.admission().holds(Criticality.SHEDDABLE, Criticality.SHEDDABLE))
+        assertThat(loop.admission().admitsDowngraded(Criticality.SHEDDABLE, Criticality.SHEDDABLE))
                 .isTrue();
-        assertThat(loop.admission().holds(Criticality.NORMAL, Criticality.CRITICAL))
+        assertThat(loop.admission().admitsDowngraded(Criticality.NORMAL, Criticality.CRITICAL))
                 .isTrue();
     }
 

@@ -95,13 +95,13 @@ class WatchSimulationTest {
         }
     }
 
-    private static CompletableFuture<WatchHub.Told> watch(
+    private static CompletableFuture<WatchHub.Update> watch(
             WatchHub hub, WatchTarget target, Optional<String> token, Duration wait) {
         return hub.watch(target, token, wait, PATIENCE).toCompletableFuture();
     }
 
     private static String first(SimulatedCluster cluster, WatchHub hub, WatchTarget target) {
-        CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.empty(), LONG);
+        CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.empty(), LONG);
         cluster.run(Duration.ofSeconds(1));
         return done(told).token();
     }
@@ -134,14 +134,14 @@ class WatchSimulationTest {
         String token = first(cluster, hub(cluster, cluster.node("n1")), target);
         WatchHub next = hub(cluster, cluster.node("n0"));
         cluster.loss = 1;
-        CompletableFuture<WatchHub.Told> told = watch(next, target, Optional.of(token), LONG);
-        CompletableFuture<WatchHub.Told> newcomer = watch(next, target, Optional.empty(), LONG);
+        CompletableFuture<WatchHub.Update> told = watch(next, target, Optional.of(token), LONG);
+        CompletableFuture<WatchHub.Update> newcomer = watch(next, target, Optional.empty(), LONG);
         cluster.run(Duration.ofMillis(5_100)); // one query has failed and the next has not started
         assertThat(told).isNotDone();
         assertThat(done(newcomer).answer().orElseThrow().degraded()).isTrue();
         cluster.loss = 0;
         cluster.run(LONG);
-        assertThat(done(told)).isEqualTo(new WatchHub.Told(token, Optional.empty()));
+        assertThat(done(told)).isEqualTo(new WatchHub.Update(token, Optional.empty()));
     }
 
     @Test
@@ -153,8 +153,8 @@ class WatchSimulationTest {
         WatchHub hub = hub(cluster, cluster.node("n0"));
         String token = first(cluster, hub, target);
         cluster.loss = 1;
-        CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.of(token), LONG);
-        CompletableFuture<WatchHub.Told> newcomer =
+        CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.of(token), LONG);
+        CompletableFuture<WatchHub.Update> newcomer =
                 watch(hub(cluster, cluster.node("n0")), target, Optional.empty(), LONG);
         cluster.run(Duration.ofSeconds(12));
         assertThat(failure(newcomer)).isInstanceOf(NotReady.class);
@@ -167,7 +167,7 @@ class WatchSimulationTest {
     void whatCanNeverBeAskedIsToldToThoseWhoHoldAnAnswer() {
         SimulatedCluster cluster = started(1, 1);
         WatchTarget target =
-                new WatchTarget.Meant(MatchQuery.of(TagPattern.parse("http://example.org/#c")), Optional.empty());
+                new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse("http://example.org/#c")), Optional.empty());
         WatchHub hub = hub(cluster, cluster.node("n0"));
         register(cluster, 0, "http://example.org/#c");
         String token = first(cluster, hub, target);
@@ -179,7 +179,7 @@ class WatchSimulationTest {
         for (int i = 1; i < 60; i++) {
             coordinator.register(RegisterCommand.of(request(i, "http://example.org/#c", metadata)), cluster.deadline());
         }
-        CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.of(token), LONG);
+        CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.of(token), LONG);
         cluster.run(Duration.ofSeconds(2));
         assertThat(failure(told)).isInstanceOf(InvalidArgument.class);
     }
@@ -198,7 +198,7 @@ class WatchSimulationTest {
         WatchHub hub = hub(cluster, cluster.node("n0"));
         WatchTarget target = new WatchTarget.Entries(List.of(Tag.parse(tag(i)).spelling()));
         String token = first(cluster, hub, target);
-        CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.of(token), LONG);
+        CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.of(token), LONG);
         cluster.lateAt.put(owners.get(0), Duration.ofSeconds(2));
         cluster.node(owners.get(1))
                 .cluster
@@ -217,7 +217,7 @@ class WatchSimulationTest {
         for (String owned : List.of(tagOwned(cluster, "n0", true), tagOwned(cluster, "n0", false))) {
             WatchTarget target = new WatchTarget.Entries(List.of(owned));
             CompletableFuture<?> registered = new CompletableFuture<>();
-            AtomicReference<CompletableFuture<WatchHub.Told>> another = new AtomicReference<>();
+            AtomicReference<CompletableFuture<WatchHub.Update>> another = new AtomicReference<>();
             cluster.at(
                     Duration.ofMillis(1_000 - before), () -> another.set(watch(hub, target, Optional.empty(), LONG)));
             cluster.at(
@@ -230,10 +230,10 @@ class WatchSimulationTest {
             while (!registered.isDone()) {
                 cluster.run(Duration.ofMillis(1));
             }
-            CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.empty(), LONG);
+            CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.empty(), LONG);
             cluster.run(Duration.ofSeconds(1));
             assertThat(another.get()).isCompleted();
-            assertThat(((WatchAnswer.Found) done(told).answer().orElseThrow())
+            assertThat(((WatchAnswer.Exact) done(told).answer().orElseThrow())
                             .found()
                             .peers())
                     .singleElement()
@@ -245,7 +245,7 @@ class WatchSimulationTest {
     void questionsTakeNoMoreThanTheirBytesAndMakeRoomOnceNobodyWaits() {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 20_000, 1_000, 1_000, 100_000));
-        List<CompletableFuture<WatchHub.Told>> all = new ArrayList<>();
+        List<CompletableFuture<WatchHub.Update>> all = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             all.add(watch(hub, new WatchTarget.Entries(List.of(tag(i))), Optional.of("mine"), Duration.ZERO));
         }
@@ -272,7 +272,7 @@ class WatchSimulationTest {
         String somebody = first(cluster, hub, target);
         assertThat(somebody).isNotEqualTo(nobody);
         assertThat(first(cluster, hub, target)).isEqualTo(somebody);
-        CompletableFuture<WatchHub.Told> told = watch(hub, target, Optional.of(somebody), LONG);
+        CompletableFuture<WatchHub.Update> told = watch(hub, target, Optional.of(somebody), LONG);
         cluster.node("n0")
                 .cluster
                 .coordinator()
@@ -286,7 +286,7 @@ class WatchSimulationTest {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"));
         WatchTarget target = new WatchTarget.Entries(List.of(tag(1)));
-        CompletableFuture<WatchHub.Told> before = watch(hub, target, Optional.empty(), LONG);
+        CompletableFuture<WatchHub.Update> before = watch(hub, target, Optional.empty(), LONG);
         CompletableFuture<Boolean> entries =
                 hub.awaitEntries(hub.entriesVersion(), LONG).toCompletableFuture();
         Thread.currentThread().interrupt(); // only this thread advances virtual time, so it must not block
@@ -310,7 +310,7 @@ class WatchSimulationTest {
         }
 
         void read() {
-            CompletionStage<WatchHub.Told> call = hub.watch(target, token, LONG, PATIENCE);
+            CompletionStage<WatchHub.Update> call = hub.watch(target, token, LONG, PATIENCE);
             call.whenComplete((told, error) -> {
                 if (error == null) {
                     token = Optional.of(told.token());
@@ -365,12 +365,12 @@ class WatchSimulationTest {
         String mine = tagOwned(cluster, "n0", true);
         WatchTarget target = new WatchTarget.Entries(List.of(mine, tagOwned(cluster, "n0", false)));
         WatchHub hub = hub(cluster, cluster.node("n0"));
-        CompletableFuture<WatchHub.Told> early = watch(hub, target, Optional.empty(), LONG);
+        CompletableFuture<WatchHub.Update> early = watch(hub, target, Optional.empty(), LONG);
         cluster.run(Duration.ofNanos(1)); // this node has answered its part, the other has not
         assertThat(early).isNotDone();
 
         cluster.node("n0").store.register(RegisterCommand.of(request(1, mine, Map.of())), cluster.now());
-        CompletableFuture<WatchHub.Told> late = watch(hub, target, Optional.empty(), LONG);
+        CompletableFuture<WatchHub.Update> late = watch(hub, target, Optional.empty(), LONG);
         cluster.run(Duration.ofSeconds(1));
 
         assertThat(done(late).token()).isNotEqualTo(done(early).token());

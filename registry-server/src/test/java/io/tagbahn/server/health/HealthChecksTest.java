@@ -64,7 +64,8 @@ class HealthChecksTest {
             for (HealthEffect effect : checks.tick(now)) {
                 HealthEffect.Probe probe = (HealthEffect.Probe) effect;
                 boolean first = seen.put(probe.instance().id().value(), true) == null;
-                effects.addAll(checks.found(probe, first ? finding : ProbeResult.unknown("not this time"), now));
+                effects.addAll(
+                        checks.onProbeResult(probe, first ? finding : ProbeResult.unknown("not this time"), now));
             }
             now += SECOND / 10;
         }
@@ -72,12 +73,12 @@ class HealthChecksTest {
     }
 
     private List<HealthEffect> answer(HealthEffect ask, List<CheckResponse.Outcome> outcomes) {
-        return checks.confirmed((HealthEffect.Ask) ask, outcomes, now);
+        return checks.onConfirmation((HealthEffect.Confirm) ask, outcomes, now);
     }
 
     private void keep(HealthEffect effect, long version) {
         HealthEffect.Declare declare = (HealthEffect.Declare) effect;
-        checks.declared(declare, new HealthVerdict(declare.failing(), declare.reason(), version), now);
+        checks.onDeclared(declare, new HealthVerdict(declare.failing(), declare.reason(), version), now);
     }
 
     /** Adds checked instances. Each timeout equals the interval. */
@@ -107,7 +108,7 @@ class HealthChecksTest {
 
     private List<Instance> foundAlone(HealthEffect probe, ProbeResult finding) {
         List<Instance> out = new ArrayList<>();
-        for (HealthEffect ask : checks.found((HealthEffect.Probe) probe, finding, now)) {
+        for (HealthEffect ask : checks.onProbeResult((HealthEffect.Probe) probe, finding, now)) {
             for (HealthEffect declare : answer(ask, NOBODY)) {
                 keep(declare, now);
                 out.add(declare.instance());
@@ -129,7 +130,7 @@ class HealthChecksTest {
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
         List<HealthEffect> asked = round(FAILED);
-        assertThat(asked).singleElement().isInstanceOf(HealthEffect.Ask.class);
+        assertThat(asked).singleElement().isInstanceOf(HealthEffect.Confirm.class);
 
         assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.FAILED)))
                 .containsExactly(new HealthEffect.Declare(instance, true, "no"));
@@ -140,8 +141,8 @@ class HealthChecksTest {
         watch(1, 1, 1);
         List<HealthEffect> asked = round(FAILED);
         assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.PASSED))).isEmpty();
-        assertThat(round(FAILED)).singleElement().isInstanceOf(HealthEffect.Ask.class);
-        assertThat(checks.figures().heldByOthers()).isEqualTo(1);
+        assertThat(round(FAILED)).singleElement().isInstanceOf(HealthEffect.Confirm.class);
+        assertThat(checks.stats().heldByOthers()).isEqualTo(1);
     }
 
     @Test
@@ -156,7 +157,7 @@ class HealthChecksTest {
     void failingInstanceWorksOnceItHasPassedOftenEnoughInARow() {
         Instance instance = watch(1, 2, 1).get(0);
         keep(answer(round(FAILED).get(0), List.of(CheckResponse.Outcome.FAILED)).get(0), 5);
-        assertThat(checks.figures().failing()).isEqualTo(1);
+        assertThat(checks.stats().failing()).isEqualTo(1);
         assertThat(round(FAILED)).as("nothing new").isEmpty();
         assertThat(round(ProbeResult.PASSED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
@@ -165,7 +166,7 @@ class HealthChecksTest {
         List<HealthEffect> works = round(ProbeResult.PASSED);
         assertThat(works).containsExactly(new HealthEffect.Declare(instance, false, ""));
         keep(works.get(0), 6);
-        assertThat(checks.figures().failing()).isZero();
+        assertThat(checks.stats().failing()).isZero();
     }
 
     @Test
@@ -173,12 +174,12 @@ class HealthChecksTest {
         watch(1, 1, 1);
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
-        HealthEffect ask = checks.found(probe, FAILED, now).get(0);
+        HealthEffect ask = checks.onProbeResult(probe, FAILED, now).get(0);
         now += 9 * SECOND;
         assertThat(answer(ask, NOBODY)).as("within the interval").isEmpty();
         now += 2 * SECOND;
         probe = (HealthEffect.Probe) checks.tick(now).get(0);
-        ask = checks.found(probe, FAILED, now).get(0);
+        ask = checks.onProbeResult(probe, FAILED, now).get(0);
         assertThat(answer(ask, NOBODY)).as("after it").hasSize(1);
     }
 
@@ -189,10 +190,10 @@ class HealthChecksTest {
         round(FAILED);
         List<HealthEffect> asked = round(FAILED);
         assertThat(asked).hasSize(8).allSatisfy(ask -> {
-            assertThat(((HealthEffect.Ask) ask).everyone()).isTrue();
+            assertThat(((HealthEffect.Confirm) ask).everyone()).isTrue();
             assertThat(answer(ask, NOBODY)).isEmpty();
         });
-        assertThat(checks.figures().heldByWave()).isEqualTo(8);
+        assertThat(checks.stats().heldByWave()).isEqualTo(8);
         List<HealthEffect> again = round(FAILED);
         assertThat(again)
                 .hasSize(8)
@@ -213,7 +214,7 @@ class HealthChecksTest {
         watch(4, 1, 2);
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).hasSize(4).allSatisfy(ask -> {
-            assertThat(((HealthEffect.Ask) ask).everyone()).isFalse();
+            assertThat(((HealthEffect.Confirm) ask).everyone()).isFalse();
             assertThat(answer(ask, NOBODY)).isNotEmpty();
         });
     }
@@ -298,7 +299,7 @@ class HealthChecksTest {
     void verdictOfTheNodeBeforeIsTakenOver() {
         Instance instance = instance(1, 1);
         checks.watch(List.of(new HealthChecks.Subject(instance, new HealthVerdict(true, "no", 9))), now);
-        assertThat(checks.figures().failing()).isEqualTo(1);
+        assertThat(checks.stats().failing()).isEqualTo(1);
         assertThat(round(ProbeResult.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
     }
 
@@ -310,19 +311,19 @@ class HealthChecksTest {
         for (; now < 40 * SECOND; now += SECOND / 20) {
             for (HealthEffect effect : checks.tick(now)) {
                 bySecond[(int) (now / SECOND)]++;
-                checks.found((HealthEffect.Probe) effect, ProbeResult.PASSED, now);
+                checks.onProbeResult((HealthEffect.Probe) effect, ProbeResult.PASSED, now);
             }
         }
         assertThat(bySecond).allSatisfy(count -> assertThat(count).isBetween(1, 30));
-        assertThat(checks.figures().passed()).isBetween(380L, 420L);
+        assertThat(checks.stats().passed()).isBetween(380L, 420L);
     }
 
     @Test
     void neverMoreAreBegunThanMayBe() {
         checks = checks(new HealthLimits(50, 10, 15));
         watch(60, 1, 1);
-        assertThat(checks.figures().watched()).isEqualTo(50);
-        assertThat(checks.figures().left()).isEqualTo(10);
+        assertThat(checks.stats().watched()).isEqualTo(50);
+        assertThat(checks.stats().left()).isEqualTo(10);
         runAlone(20, instance -> ProbeResult.PASSED);
         now += 30 * SECOND;
         List<HealthEffect> begun = new ArrayList<>(checks.tick(now));
@@ -330,7 +331,7 @@ class HealthChecksTest {
         now += SECOND;
         begun.addAll(checks.tick(now));
         assertThat(begun).as("under way").hasSize(15);
-        checks.found((HealthEffect.Probe) begun.get(0), ProbeResult.PASSED, now);
+        checks.onProbeResult((HealthEffect.Probe) begun.get(0), ProbeResult.PASSED, now);
         assertThat(checks.tick(now)).hasSize(1);
     }
 
@@ -342,7 +343,7 @@ class HealthChecksTest {
         List<Instance> silent = add(20, 60);
         List<Instance> timedOut = new ArrayList<>();
         for (int minute = 0; minute < 6; minute++) {
-            long passedBefore = checks.figures().passed();
+            long passedBefore = checks.stats().passed();
             List<HealthEffect> hanging = new ArrayList<>();
             for (long endNanos = now + 60 * SECOND; now < endNanos; now += SECOND / 10) {
                 for (HealthEffect probe : checks.tick(now)) {
@@ -353,7 +354,7 @@ class HealthChecksTest {
                     }
                 }
             }
-            assertThat(checks.figures().passed() - passedBefore).isBetween(290L, 310L);
+            assertThat(checks.stats().passed() - passedBefore).isBetween(290L, 310L);
             assertThat(hanging).hasSize(5).allSatisfy(probe -> foundAlone(probe, FAILED));
             hanging.forEach(probe -> timedOut.add(probe.instance()));
         }
@@ -369,7 +370,7 @@ class HealthChecksTest {
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
         checks.watch(List.of(), now);
-        assertThat(checks.found(probe, FAILED, now)).isEmpty();
+        assertThat(checks.onProbeResult(probe, FAILED, now)).isEmpty();
         now = 100 * SECOND;
         assertThat(checks.tick(now)).isEmpty();
     }
@@ -381,7 +382,7 @@ class HealthChecksTest {
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
         now += 11 * SECOND;
         assertThat(checks.tick(now)).isEmpty();
-        assertThat(checks.found(probe, FAILED, now)).singleElement().isInstanceOf(HealthEffect.Ask.class);
+        assertThat(checks.onProbeResult(probe, FAILED, now)).singleElement().isInstanceOf(HealthEffect.Confirm.class);
         assertThat(checks.tick(now)).hasSize(1);
     }
 

@@ -101,7 +101,7 @@ class AccessTest {
 
     /** Gives a node its bootstrap token, before or after it starts. */
     private String bootstrap(String id) {
-        Token.Made made = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created made = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try {
             TokenInbox.of(folder.resolve(id)).put(made.token());
         } catch (IOException e) {

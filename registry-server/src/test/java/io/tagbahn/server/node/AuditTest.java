@@ -56,7 +56,7 @@ class AuditTest {
                 .toList();
     }
 
-    private Node wantingTokens(Token.Made first) throws IOException {
+    private Node wantingTokens(Token.Created first) throws IOException {
         TokenInbox.of(folder).put(first.token());
         return Node.start(NodeConfig.parse(
                 Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
@@ -118,7 +118,7 @@ class AuditTest {
 
     @Test
     void firstTokenIsWrittenDownAndSoIsWhatItDeregisters() throws IOException {
-        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try (Node node = wantingTokens(first);
                 AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
             await().until(() -> Files.exists(folder.resolve("audit.log")));
@@ -137,7 +137,7 @@ class AuditTest {
 
     @Test
     void strangersWriteToAFileOfTheirOwnAndATokenThatRevokesItselfIsNamed() throws IOException {
-        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try (Node node = wantingTokens(first);
                 AccessCaller stranger = new AccessCaller(node, null);
                 AccessCaller operator = new AccessCaller(node, first.text().reveal())) {

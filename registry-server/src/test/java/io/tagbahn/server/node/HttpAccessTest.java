@@ -55,7 +55,7 @@ final class HttpAccessTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Token.Made first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(folder).put(first.token());
         full = first.text().reveal();
         node = Node.start(NodeConfig.parse(Map.of(

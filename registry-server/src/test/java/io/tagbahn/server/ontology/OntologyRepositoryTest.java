@@ -66,6 +66,6 @@ class OntologyRepositoryTest {
         OntologyRepository shelf = shelf(List.of(head("http://example.org/gone"), there), true);
         assertThat(shelf.load().toCompletableFuture()).isCompleted();
         assertThat(shelf.isLoaded()).isTrue();
-        assertThat(shelf.present().present()).containsExactly(there);
+        assertThat(shelf.active().present()).containsExactly(there);
     }
 }

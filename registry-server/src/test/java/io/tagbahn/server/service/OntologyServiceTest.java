@@ -111,13 +111,9 @@ class OntologyServiceTest {
         pass(DEADLINE);
         held.complete(null);
         assertThat(failure(late)).isInstanceOf(Overloaded.class);
-        assertThat(meaning.repository().present().head(IRI.value())).isEmpty();
+        assertThat(meaning.repository().active().head(IRI.value())).isEmpty();
         String kept = get(put(IRI, "b")).info().contentHash();
-        assertThat(meaning.repository()
-                        .present()
-                        .head(IRI.value())
-                        .orElseThrow()
-                        .contentHash())
+        assertThat(meaning.repository().active().head(IRI.value()).orElseThrow().contentHash())
                 .isEqualTo(kept);
     }
 
@@ -138,11 +134,7 @@ class OntologyServiceTest {
         long before = get(one).info().version();
         OntologyReceipt last = get(other);
         assertThat(last.info().version()).isEqualTo(before + 1);
-        assertThat(meaning.repository()
-                        .present()
-                        .head(IRI.value())
-                        .orElseThrow()
-                        .contentHash())
+        assertThat(meaning.repository().active().head(IRI.value()).orElseThrow().contentHash())
                 .isEqualTo(last.info().contentHash());
     }
 

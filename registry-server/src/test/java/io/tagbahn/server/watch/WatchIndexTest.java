@@ -37,8 +37,8 @@ class WatchIndexTest {
                 .parse(new Iri("http://example.org/i"), RdfFormat.TURTLE, document.getBytes(StandardCharsets.UTF_8))));
     }
 
-    private static WatchTarget.Meant meant(String pattern, MatchMode mode) {
-        return new WatchTarget.Meant(MatchQuery.of(TagPattern.parse(pattern)).inMode(mode), Optional.empty());
+    private static WatchTarget.Semantic meant(String pattern, MatchMode mode) {
+        return new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse(pattern)).inMode(mode), Optional.empty());
     }
 
     private static String any(Random random, boolean wild) {
@@ -49,7 +49,7 @@ class WatchIndexTest {
         return any(random, wild) + " " + any(random, wild) + " " + any(random, wild);
     }
 
-    private static Optional<WatchTarget.Meant> question(Random random) {
+    private static Optional<WatchTarget.Semantic> question(Random random) {
         String pattern = random.nextInt(3) == 0 ? NS + "t" + random.nextInt(TERMS) : statement(random, true);
         return pattern.equals("* * *")
                 ? Optional.empty()
@@ -62,25 +62,25 @@ class WatchIndexTest {
         WatchTarget b = new WatchTarget.Entries(List.of("b"));
         index.add(ab);
         index.add(b);
-        assertThat(index.concerned(List.of("a", "c"))).containsExactly(ab);
-        assertThat(index.concerned(List.of("b"))).containsExactlyInAnyOrder(ab, b);
+        assertThat(index.affected(List.of("a", "c"))).containsExactly(ab);
+        assertThat(index.affected(List.of("b"))).containsExactlyInAnyOrder(ab, b);
         index.remove(ab);
-        assertThat(index.concerned(List.of("a", "b"))).containsExactly(b);
+        assertThat(index.affected(List.of("a", "b"))).containsExactly(b);
     }
 
     @Test
     void questionByMeaningIsConcernedByTagsThatMatchIt() {
-        WatchTarget.Meant works = meant(NS + "Work", MatchMode.SPECIALISE);
-        WatchTarget.Meant horror = meant("<" + NS + "Book> <" + NS + "genre> *", MatchMode.COVER);
+        WatchTarget.Semantic works = meant(NS + "Work", MatchMode.SPECIALISE);
+        WatchTarget.Semantic horror = meant("<" + NS + "Book> <" + NS + "genre> *", MatchMode.COVER);
         index.add(works);
         index.add(horror);
-        assertThat(index.concerned(List.of(NS + "Book"))).isEmpty();
+        assertThat(index.affected(List.of(NS + "Book"))).isEmpty();
         index.closure(closure(":Book rdfs:subClassOf :Work ."));
-        assertThat(index.concerned(List.of("books", NS + "Book"))).containsExactly(works);
-        assertThat(index.concerned(List.of("<" + NS + "Work> <" + NS + "genre> \"horror\"")))
+        assertThat(index.affected(List.of("books", NS + "Book"))).containsExactly(works);
+        assertThat(index.affected(List.of("<" + NS + "Work> <" + NS + "genre> \"horror\"")))
                 .containsExactly(horror);
         // The tag refers to a work but is not one.
-        assertThat(index.concerned(List.of("<urn:x:a> <urn:x:b> <" + NS + "Book>")))
+        assertThat(index.affected(List.of("<urn:x:a> <urn:x:b> <" + NS + "Book>")))
                 .isEmpty();
     }
 
@@ -90,7 +90,7 @@ class WatchIndexTest {
         long seed = 25;
         Random random = new Random(seed);
         for (int round = 0; round < 60; round++) {
-            Set<WatchTarget.Meant> questions = new HashSet<>();
+            Set<WatchTarget.Semantic> questions = new HashSet<>();
             for (int i = 0; i < 20; i++) {
                 question(random).ifPresent(questions::add);
             }
@@ -115,9 +115,9 @@ class WatchIndexTest {
                 }
                 TagIndex all = TagIndex.of(closure, tags);
                 Set<WatchTarget> expected = new HashSet<>(questions);
-                expected.removeIf(question -> question instanceof WatchTarget.Meant asked
+                expected.removeIf(question -> question instanceof WatchTarget.Semantic asked
                         && all.match(asked.query()).matches().isEmpty());
-                assertThat(index.concerned(changed))
+                assertThat(index.affected(changed))
                         .as("seed %d, round %d, %s, %s", seed, round, axioms, changed)
                         .isEqualTo(expected);
             }

@@ -36,7 +36,7 @@ public final class TokenTable {
         this.store = store;
         this.tokensMax = tokensMax;
         this.clock = clock;
-        this.current = TokenSet.EMPTY.with(store.load()).without(clock.instant());
+        this.current = TokenSet.EMPTY.with(store.load()).purge(clock.instant());
     }
 
     public TokenSet current() {
@@ -54,9 +54,9 @@ public final class TokenTable {
             Instant now = clock.instant();
             TokenSet before = current;
             next = before.with(tokens.stream()
-                            .filter(token -> !TokenSet.isForgettable(token, now))
+                            .filter(token -> !TokenSet.isPurgeable(token, now))
                             .toList())
-                    .without(now);
+                    .purge(now);
             if (next.size() > tokensMax && next.size() > before.size()) {
                 return CompletableFuture.failedFuture(new Overloaded(
                         "this node has " + before.size() + " tokens and the limit is " + tokensMax

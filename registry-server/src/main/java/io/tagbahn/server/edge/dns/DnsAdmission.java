@@ -16,25 +16,26 @@ import java.util.Optional;
  */
 final class DnsAdmission {
 
-    private static final Criticality KIND = Operation.DISCOVER.criticality().orElseThrow();
+    private static final Criticality CRITICALITY =
+            Operation.DISCOVER.criticality().orElseThrow();
 
-    private final AdmissionController front;
+    private final AdmissionController admission;
     private final LoopTimes times;
-    private boolean isKnown;
-    private Optional<AdmissionController.LoopGate> door = Optional.empty();
+    private boolean gateCreated;
+    private Optional<AdmissionController.LoopGate> gate = Optional.empty();
 
-    DnsAdmission(AdmissionController front, LoopTimes times) {
-        this.front = front;
+    DnsAdmission(AdmissionController admission, LoopTimes times) {
+        this.admission = admission;
         this.times = times;
     }
 
     /** Creates the gate on the first query, so that it is created on the event loop that owns it. */
-    private Optional<AdmissionController.LoopGate> door() {
-        if (!isKnown) {
-            isKnown = true;
-            door = front.newGate(times);
+    private Optional<AdmissionController.LoopGate> gate() {
+        if (!gateCreated) {
+            gateCreated = true;
+            gate = admission.newGate(times);
         }
-        return door;
+        return gate;
     }
 
     /** Returns the earliest time at which a query that was just read may have arrived. */
@@ -48,12 +49,12 @@ final class DnsAdmission {
      * @param sinceNanos earliest possible arrival time of the query, on the same clock as {@code nowNanos}
      */
     boolean admits(SocketAddress sender, long sinceNanos, long nowNanos) {
-        if (door().flatMap(loop -> loop.reject(KIND, nowNanos - sinceNanos, nowNanos))
+        if (gate().flatMap(loop -> loop.reject(CRITICALITY, nowNanos - sinceNanos, nowNanos))
                 .isPresent()) {
             return false;
         }
         try {
-            front.admitted(CallContext.NONE, nowNanos, sender);
+            admission.admitted(CallContext.NONE, nowNanos, sender);
             return true;
         } catch (Overloaded overQuota) {
             return false;
@@ -61,12 +62,12 @@ final class DnsAdmission {
     }
 
     /** Records that an admitted query started to wait for other nodes. */
-    void waits() {
-        door().ifPresent(loop -> loop.waitStarted(KIND));
+    void waitStarted() {
+        gate().ifPresent(loop -> loop.waitStarted(CRITICALITY));
     }
 
     /** Records that a query finished waiting for other nodes. */
-    void answered(long tookNanos) {
-        door().ifPresent(loop -> loop.waitEnded(KIND, tookNanos));
+    void waitEnded(long tookNanos) {
+        gate().ifPresent(loop -> loop.waitEnded(CRITICALITY, tookNanos));
     }
 }

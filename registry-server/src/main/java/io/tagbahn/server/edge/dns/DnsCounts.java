@@ -31,20 +31,20 @@ final class DnsCounts {
     final LongAdder connectionsTimedOut = new LongAdder();
     final AtomicInteger connectionsOpen = new AtomicInteger();
     volatile int names;
-    private final List<LongAdder> answers = new ArrayList<>();
+    private final List<LongAdder> responses = new ArrayList<>();
 
     DnsCounts() {
-        CODES.forEach(code -> answers.add(new LongAdder()));
+        CODES.forEach(code -> responses.add(new LongAdder()));
     }
 
-    void answered(DnsResponseCode code) {
-        answers.get(CODES.indexOf(code)).increment();
+    void countResponse(DnsResponseCode code) {
+        responses.get(CODES.indexOf(code)).increment();
     }
 
     DnsStats stats() {
         Map<String, Long> byCode = new TreeMap<>();
         for (int i = 0; i < CODES.size(); i++) {
-            byCode.put(DnsStats.CODES.get(i), answers.get(i).sum());
+            byCode.put(DnsStats.CODES.get(i), responses.get(i).sum());
         }
         return new DnsStats(
                 queriesUdp.sum(),

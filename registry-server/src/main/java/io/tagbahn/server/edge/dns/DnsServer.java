@@ -54,9 +54,9 @@ public final class DnsServer implements AutoCloseable {
     private final DnsCounts counts = new DnsCounts();
 
     private DnsServer(
-            DnsTerms terms,
+            DnsTerms config,
             Services services,
-            AdmissionController front,
+            AdmissionController admission,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
@@ -64,15 +64,15 @@ public final class DnsServer implements AutoCloseable {
         this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
         this.names = new NamesFollower(services.watches(), loop, counts);
-        Zone zone = new Zone(DomainName.parse(terms.domain()), terms.queries());
+        Zone zone = new Zone(DomainName.parse(config.domain()), config.queries());
         DomainName server = zone.nameServer(self);
-        DomainName contact = zone.domain().below("hostmaster");
-        long negativeSeconds = terms.negativeTtl().toSeconds();
+        DomainName contact = zone.domain().prepend("hostmaster");
+        long negativeSeconds = config.negativeTtl().toSeconds();
         Supplier<RecordData> authority =
                 () -> RecordData.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
-        Resolver answers = new Resolver(
+        Resolver resolver = new Resolver(
                 zone,
-                terms.ttl().toSeconds(),
+                config.ttl().toSeconds(),
                 self,
                 authority,
                 services.discovery(),
@@ -82,27 +82,27 @@ public final class DnsServer implements AutoCloseable {
                 loop);
         Responder responder = new Responder(
                 zone,
-                answers,
+                resolver,
                 authority,
                 negativeSeconds,
-                terms.udpBytesMax(),
-                new DnsAdmission(front, loops.times(loop)),
+                config.udpBytesMax(),
+                new DnsAdmission(admission, loops.times(loop)),
                 ticker,
                 counts);
         this.tcp = new TcpPort(
-                responder, counts, terms.connectionsMax(), terms.idle().toNanos(), ticker);
+                responder, counts, config.connectionsMax(), config.idle().toNanos(), ticker);
         try {
-            this.bound = bind(terms.listen(), new UdpPort(responder, counts));
+            this.bound = bind(config.listen(), new UdpPort(responder, counts));
         } catch (RuntimeException e) {
             loops.close();
             throw e;
         }
-        Duration sweep = terms.idle().dividedBy(4);
+        Duration sweep = config.idle().dividedBy(4);
         long sweepNanos = (sweep.compareTo(SWEEP_MAX) < 0 ? sweep : SWEEP_MAX).toNanos();
         var swept = loop.scheduleWithFixedDelay(tcp::closeIdle, sweepNanos, sweepNanos, TimeUnit.NANOSECONDS);
         bound.connections().closeFuture().addListener(ended -> swept.cancel(false));
         names.start();
-        log.info("serving DNS for {} on {}", terms.domain(), address());
+        log.info("serving DNS for {} on {}", config.domain(), address());
     }
 
     /** The TCP and UDP sockets, which share one port number. */
@@ -111,20 +111,20 @@ public final class DnsServer implements AutoCloseable {
     /**
      * Binds the port and starts serving queries.
      *
-     * @param front decides whether to serve or shed each query
+     * @param admission decides whether to serve or shed each query
      * @param self the advertised host of this node
      * @param random shuffles the answer records; used by one thread only
      * @throws UncheckedIOException if the port cannot be bound for both UDP and TCP
      */
     public static DnsServer start(
-            DnsTerms terms,
+            DnsTerms config,
             Services services,
-            AdmissionController front,
+            AdmissionController admission,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
-        return new DnsServer(terms, services, front, self, ticker, clock, random);
+        return new DnsServer(config, services, admission, self, ticker, clock, random);
     }
 
     private Bound bind(InetSocketAddress address, UdpPort udp) {

@@ -74,8 +74,8 @@ public record DnsTerms(
         concepts = Map.copyOf(concepts);
     }
 
-    public DnsTerms withConnectionsMax(int most) {
-        return new DnsTerms(listen, domain, ttl, negativeTtl, concepts, udpBytesMax, most, idle);
+    public DnsTerms withConnectionsMax(int max) {
+        return new DnsTerms(listen, domain, ttl, negativeTtl, concepts, udpBytesMax, max, idle);
     }
 
     private static void wholeSeconds(String field, Duration time) {

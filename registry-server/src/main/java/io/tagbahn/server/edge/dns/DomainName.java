@@ -21,7 +21,7 @@ final class DomainName {
     static final int LABEL_BYTES_MAX = 63;
 
     /** Placeholder for a label that is not valid UTF-8 or contains a dot. It never matches a served name. */
-    private static final String NO_TEXT = "";
+    private static final String INVALID_LABEL = "";
 
     private final byte[] wire;
 
@@ -87,7 +87,7 @@ final class DomainName {
     }
 
     /** Returns this name with the given labels prepended. */
-    DomainName below(String... labels) {
+    DomainName prepend(String... labels) {
         List<String> all = new ArrayList<>(List.of(labels));
         all.addAll(labels());
         return of(all);
@@ -117,20 +117,20 @@ final class DomainName {
      * Returns the labels that precede {@code above}, or empty if this name is neither {@code above} nor a subdomain of
      * it.
      */
-    Optional<List<String>> labelsBelow(DomainName above) {
+    Optional<List<String>> labelsBefore(DomainName suffix) {
         List<String> labels = new ArrayList<>();
         int at = 0;
-        while (wire.length - at > above.wire.length) {
+        while (wire.length - at > suffix.wire.length) {
             labels.add(text(at + 1, wire[at]));
             at += 1 + wire[at];
         }
-        return wire.length - at == above.wire.length && endsLike(above, at) ? Optional.of(labels) : Optional.empty();
+        return wire.length - at == suffix.wire.length && hasSuffix(suffix, at) ? Optional.of(labels) : Optional.empty();
     }
 
-    private boolean endsLike(DomainName above, int from) {
-        for (int i = 0; i < above.wire.length; i++) {
+    private boolean hasSuffix(DomainName suffix, int from) {
+        for (int i = 0; i < suffix.wire.length; i++) {
             // Length bytes are at most 63, which is below 'A', so case folding does not change them.
-            if (folded(wire[from + i]) != folded(above.wire[i])) {
+            if (folded(wire[from + i]) != folded(suffix.wire[i])) {
                 return false;
             }
         }
@@ -147,7 +147,7 @@ final class DomainName {
                 return unicode(from, length);
             }
             if (wire[i] == '.') {
-                return NO_TEXT;
+                return INVALID_LABEL;
             }
         }
         return new String(wire, from, length, StandardCharsets.US_ASCII);
@@ -156,7 +156,9 @@ final class DomainName {
     private String unicode(int from, int length) {
         byte[] bytes = Arrays.copyOfRange(wire, from, from + length);
         String text = new String(bytes, StandardCharsets.UTF_8);
-        return text.indexOf('.') < 0 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes) ? text : NO_TEXT;
+        return text.indexOf('.') < 0 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+                ? text
+                : INVALID_LABEL;
     }
 
     /** Converts A to Z to lower case and leaves all other characters unchanged. */
@@ -182,7 +184,7 @@ final class DomainName {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof DomainName name && wire.length == name.wire.length && endsLike(name, 0);
+        return other instanceof DomainName name && wire.length == name.wire.length && hasSuffix(name, 0);
     }
 
     @Override

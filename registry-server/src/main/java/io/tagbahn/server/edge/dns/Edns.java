@@ -25,8 +25,8 @@ record Edns(boolean atRoot, int udpBytes, long ttl) implements DnsRecord {
      * Builds the TTL field of a response: the upper bits of the response code, EDNS version 0, and the DO flag copied
      * from the query (RFC 3225, section 3).
      */
-    static long answerTtl(int code, long askedTtl) {
-        return (long) (code >> 4) << 24 | (askedTtl & WANTS_DNSSEC);
+    static long responseTtl(int code, long queryTtl) {
+        return (long) (code >> 4) << 24 | (queryTtl & WANTS_DNSSEC);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class NamesByCase {
     private final int namesMax;
     private final Map<String, List<String>> spellings = new HashMap<>();
     /** Number of subdomains of each name. For example, {@code books.eu} counts for {@code eu}. */
-    private final Map<String, Integer> below = new HashMap<>();
+    private final Map<String, Integer> subdomainCounts = new HashMap<>();
 
     NamesByCase() {
         this(NAMES_MAX);
@@ -46,7 +46,7 @@ final class NamesByCase {
         if (known == null) {
             if (spellings.size() < namesMax) {
                 spellings.put(folded, List.of(entry));
-                parents(folded).forEach(parent -> below.merge(parent, 1, Integer::sum));
+                parents(folded).forEach(parent -> subdomainCounts.merge(parent, 1, Integer::sum));
             }
         } else if (!known.contains(entry) && known.size() < SPELLINGS_MAX) {
             List<String> more = new ArrayList<>(known);
@@ -65,7 +65,8 @@ final class NamesByCase {
         if (fewer.isEmpty()) {
             spellings.remove(folded);
             parents(folded)
-                    .forEach(parent -> below.computeIfPresent(parent, (name, count) -> count == 1 ? null : count - 1));
+                    .forEach(parent ->
+                            subdomainCounts.computeIfPresent(parent, (name, count) -> count == 1 ? null : count - 1));
         } else {
             spellings.put(folded, fewer);
         }
@@ -77,8 +78,8 @@ final class NamesByCase {
     }
 
     /** Returns whether the name or one of its subdomains exists. */
-    boolean isThere(String folded) {
-        return spellings.containsKey(folded) || below.containsKey(folded);
+    boolean exists(String folded) {
+        return spellings.containsKey(folded) || subdomainCounts.containsKey(folded);
     }
 
     int size() {

@@ -32,7 +32,7 @@ final class NamesFollower {
     private final WatchService watches;
     private final EventLoop loop;
     private final DnsCounts counts;
-    private @Nullable NamesByCase whole;
+    private @Nullable NamesByCase current;
     /** The index that is being rebuilt. The previous index is served until this one is complete. */
     private @Nullable NamesByCase partial;
 
@@ -48,7 +48,7 @@ final class NamesFollower {
 
     /** Returns the index, or empty until the catalog has been read once. */
     Optional<NamesByCase> names() {
-        return Optional.ofNullable(whole);
+        return Optional.ofNullable(current);
     }
 
     void start() {
@@ -68,20 +68,20 @@ final class NamesFollower {
     private void read() {
         if (!closed) {
             watches.catalog(token, OptionalInt.empty(), Optional.of(WAIT), CallContext.NONE)
-                    .whenCompleteAsync(this::took, loop);
+                    .whenCompleteAsync(this::onPage, loop);
         }
     }
 
-    private void took(@Nullable CatalogPage page, @Nullable Throwable error) {
+    private void onPage(@Nullable CatalogPage page, @Nullable Throwable error) {
         if (page == null) {
             Throwable cause = Futures.cause(Objects.requireNonNull(error));
             if (!(cause instanceof RegistryException)) {
                 log.error("failed to read the catalog", cause);
             }
-            again(RETRY);
+            scheduleRead(RETRY);
             return;
         }
-        NamesByCase into = inWork(page);
+        NamesByCase into = indexFor(page);
         page.added().forEach(into::add);
         page.removed().forEach(into::remove);
         token = Optional.of(page.token());
@@ -89,23 +89,23 @@ final class NamesFollower {
             read();
             return;
         }
-        whole = into;
+        current = into;
         counts.names = into.size();
         partial = null;
-        again(PAUSE);
+        scheduleRead(PAUSE);
     }
 
     /** Returns the index to apply a page to: a new one after a reset, otherwise the partial or the current one. */
-    private NamesByCase inWork(CatalogPage page) {
-        NamesByCase held = partial != null ? partial : whole;
-        if (held == null || page.reset()) {
-            held = new NamesByCase();
-            partial = held;
+    private NamesByCase indexFor(CatalogPage page) {
+        NamesByCase index = partial != null ? partial : current;
+        if (index == null || page.reset()) {
+            index = new NamesByCase();
+            partial = index;
         }
-        return held;
+        return index;
     }
 
-    private void again(Duration pause) {
+    private void scheduleRead(Duration pause) {
         if (!closed) {
             next = loop.schedule(this::read, pause.toNanos(), TimeUnit.NANOSECONDS);
         }

@@ -17,19 +17,19 @@ final class RecordData {
 
     private final DnsRecordType type;
     private final byte[] bytes;
-    private final Optional<Pointed> pointed;
+    private final Optional<Glue> glue;
 
     /**
      * A name in the RDATA whose address belongs in the additional section (glue).
      *
      * @param offset position of the name in the RDATA
      */
-    record Pointed(DomainName name, int offset, InetAddress address) {}
+    record Glue(DomainName name, int offset, InetAddress address) {}
 
-    private RecordData(DnsRecordType type, byte[] bytes, Optional<Pointed> pointed) {
+    private RecordData(DnsRecordType type, byte[] bytes, Optional<Glue> glue) {
         this.type = type;
         this.bytes = bytes;
-        this.pointed = pointed;
+        this.glue = glue;
     }
 
     static DnsRecordType typeOf(InetAddress address) {
@@ -51,15 +51,15 @@ final class RecordData {
         return new RecordData(
                 DnsRecordType.SRV,
                 bytes.array(),
-                host.address().map(address -> new Pointed(name, SERVICE_FIXED_BYTES, address)));
+                host.address().map(address -> new Glue(name, SERVICE_FIXED_BYTES, address)));
     }
 
     static RecordData nameServer(DomainName name, Optional<InetAddress> address) {
-        return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Pointed(name, 0, known)));
+        return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Glue(name, 0, known)));
     }
 
     /** Creates the minimal HINFO response to an ANY query (RFC 8482, section 4.2). */
-    static RecordData nothingInParticular() {
+    static RecordData minimalAny() {
         byte[] why = "RFC8482".getBytes(StandardCharsets.US_ASCII);
         ByteBuffer bytes = ByteBuffer.allocate(why.length + 2)
                 .put((byte) why.length)
@@ -97,7 +97,7 @@ final class RecordData {
         out.put(bytes);
     }
 
-    Optional<Pointed> pointed() {
-        return pointed;
+    Optional<Glue> glue() {
+        return glue;
     }
 }

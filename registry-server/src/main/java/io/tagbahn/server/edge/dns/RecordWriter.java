@@ -11,11 +11,11 @@ import io.netty.handler.codec.dns.DnsRecordType;
 final class RecordWriter implements DnsRecordEncoder {
 
     /** A record in wire format. */
-    static final class Ready implements DnsRecord {
+    static final class Encoded implements DnsRecord {
         private final DnsRecordType type;
         private final byte[] bytes;
 
-        Ready(DnsRecordType type, byte[] bytes) {
+        Encoded(DnsRecordType type, byte[] bytes) {
             this.type = type;
             this.bytes = bytes;
         }
@@ -43,19 +43,19 @@ final class RecordWriter implements DnsRecordEncoder {
 
     @Override
     public void encodeQuestion(DnsQuestion question, ByteBuf out) {
-        if (!(question instanceof Question asked)) {
+        if (!(question instanceof Question original)) {
             throw new IllegalArgumentException("expected a question decoded by RecordReader, got " + question);
         }
-        asked.domainName().write(out);
-        out.writeShort(asked.type().intValue());
-        out.writeShort(asked.dnsClass());
+        original.domainName().write(out);
+        out.writeShort(original.type().intValue());
+        out.writeShort(original.dnsClass());
     }
 
     @Override
     public void encodeRecord(DnsRecord record, ByteBuf out) {
-        if (!(record instanceof Ready ready)) {
+        if (!(record instanceof Encoded encoded)) {
             throw new IllegalArgumentException("expected a pre-encoded record, got " + record);
         }
-        out.writeBytes(ready.bytes);
+        out.writeBytes(encoded.bytes);
     }
 }

@@ -30,7 +30,7 @@ final class Reply {
     private static final int POINTER_OFFSET_MAX = 0x3FFF;
 
     private final DnsResponse response;
-    private final int udpBytesTaken;
+    private final int udpPayloadBytes;
     private int bytesLeft;
     /** Offset of the next record. */
     private int at = Query.HEADER_BYTES;
@@ -39,11 +39,11 @@ final class Reply {
      * Starts a response.
      *
      * @param bytesMax maximum size of the whole message
-     * @param udpBytesTaken the UDP payload size that this server advertises
+     * @param udpPayloadBytes the UDP payload size that this server advertises
      */
-    Reply(DnsResponse response, int bytesMax, int udpBytesTaken) {
+    Reply(DnsResponse response, int bytesMax, int udpPayloadBytes) {
         this.response = response;
-        this.udpBytesTaken = udpBytesTaken;
+        this.udpPayloadBytes = udpPayloadBytes;
         this.bytesLeft = bytesMax - Query.HEADER_BYTES;
     }
 
@@ -53,18 +53,18 @@ final class Reply {
      * @param authority the SOA record for negative responses
      * @param authoritySeconds TTL of that record
      */
-    void tell(Query query, Resolution found, Zone zone, RecordData authority, long authoritySeconds) {
+    void write(Query query, Resolution resolution, Zone zone, RecordData authority, long authoritySeconds) {
         Question question = query.questions().get(0);
         response.addRecord(DnsSection.QUESTION, question);
         advance(question.length());
         Optional<DnsRecord> extensions =
-                query.extensions().stream().findFirst().map(asked -> extensions(found.code(), asked));
+                query.extensions().stream().findFirst().map(queryOpt -> extensions(resolution.code(), queryOpt));
         bytesLeft -= extensions.isPresent() ? Edns.BYTES : 0;
-        response.setCode(found.code());
-        response.setAuthoritativeAnswer(
-                found.code().equals(DnsResponseCode.NOERROR) || found.code().equals(DnsResponseCode.NXDOMAIN));
-        addPointed(addAnswers(found), found.seconds());
-        if (found.isNegative()) {
+        response.setCode(resolution.code());
+        response.setAuthoritativeAnswer(resolution.code().equals(DnsResponseCode.NOERROR)
+                || resolution.code().equals(DnsResponseCode.NXDOMAIN));
+        addGlue(addAnswers(resolution), resolution.ttlSeconds());
+        if (resolution.isNegative()) {
             int domain = question.domainName().length() - zone.domain().length();
             add(DnsSection.AUTHORITY, pointer(Query.HEADER_BYTES + domain), authority, authoritySeconds);
         }
@@ -72,36 +72,36 @@ final class Reply {
     }
 
     /** Writes only a response code, and echoes the question if it could be parsed. */
-    void tell(Query query, DnsResponseCode code) {
+    void write(Query query, DnsResponseCode code) {
         query.questions().stream().limit(1).forEach(question -> response.addRecord(DnsSection.QUESTION, question));
         // The header holds four bits of the code. The OPT record carries the rest (BADVERS).
         response.setCode(DnsResponseCode.valueOf(code.intValue() & 0xF));
         query.extensions().stream()
                 .findFirst()
-                .ifPresent(asked -> response.addRecord(DnsSection.ADDITIONAL, extensions(code, asked)));
+                .ifPresent(queryOpt -> response.addRecord(DnsSection.ADDITIONAL, extensions(code, queryOpt)));
     }
 
-    private DnsRecord extensions(DnsResponseCode code, Edns asked) {
+    private DnsRecord extensions(DnsResponseCode code, Edns queryOpt) {
         ByteBuffer record = ByteBuffer.allocate(Edns.BYTES)
                 .put((byte) 0)
                 .putShort((short) DnsRecordType.OPT.intValue())
-                .putShort((short) udpBytesTaken)
-                .putInt((int) Edns.answerTtl(code.intValue(), asked.ttl()))
+                .putShort((short) udpPayloadBytes)
+                .putInt((int) Edns.responseTtl(code.intValue(), queryOpt.ttl()))
                 .putShort((short) 0);
-        return new RecordWriter.Ready(DnsRecordType.OPT, record.array());
+        return new RecordWriter.Encoded(DnsRecordType.OPT, record.array());
     }
 
     /** A name in the message that has a known address, and its offset in the message. */
-    private record Told(RecordData.Pointed pointed, int at) {}
+    private record GlueRef(RecordData.Glue glue, int at) {}
 
-    private List<Told> addAnswers(Resolution found) {
-        List<Told> told = new ArrayList<>();
+    private List<GlueRef> addAnswers(Resolution resolution) {
+        List<GlueRef> glueRefs = new ArrayList<>();
         boolean isEmpty = true;
-        for (RecordData answer : found.answers()) {
+        for (RecordData answer : resolution.answers()) {
             int content = at + POINTER_BYTES + FIXED_BYTES;
-            if (add(DnsSection.ANSWER, pointer(Query.HEADER_BYTES), answer, found.seconds())) {
+            if (add(DnsSection.ANSWER, pointer(Query.HEADER_BYTES), answer, resolution.ttlSeconds())) {
                 isEmpty = false;
-                answer.pointed().ifPresent(pointed -> told.add(new Told(pointed, content + pointed.offset())));
+                answer.glue().ifPresent(glue -> glueRefs.add(new GlueRef(glue, content + glue.offset())));
             } else {
                 response.setTruncated(true);
                 if (!isEmpty) {
@@ -109,16 +109,16 @@ final class Reply {
                 }
             }
         }
-        return told;
+        return glueRefs;
     }
 
-    private void addPointed(List<Told> told, long seconds) {
+    private void addGlue(List<GlueRef> glueRefs, long seconds) {
         Set<InetAddress> added = new HashSet<>();
-        for (Told each : told) {
-            InetAddress address = each.pointed().address();
+        for (GlueRef each : glueRefs) {
+            InetAddress address = each.glue().address();
             byte[] owner = each.at() <= POINTER_OFFSET_MAX
                     ? pointer(each.at())
-                    : each.pointed().name().bytes();
+                    : each.glue().name().bytes();
             if (added.add(address) && !add(DnsSection.ADDITIONAL, owner, RecordData.address(address), seconds)) {
                 return;
             }
@@ -142,7 +142,7 @@ final class Reply {
                 .putInt((int) seconds)
                 .putShort((short) content.length());
         content.put(record);
-        response.addRecord(section, new RecordWriter.Ready(content.type(), record.array()));
+        response.addRecord(section, new RecordWriter.Encoded(content.type(), record.array()));
         advance(length);
         return true;
     }

@@ -8,11 +8,11 @@ import java.util.List;
  * The result of resolving a question.
  *
  * @param answers records in order of preference; empty if there are none of the requested type
- * @param seconds TTL of the records
+ * @param ttlSeconds TTL of the records
  */
-record Resolution(DnsResponseCode code, List<RecordData> answers, long seconds) {
+record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSeconds) {
 
-    static final Resolution NOTHING = new Resolution(DnsResponseCode.NOERROR, List.of(), 0);
+    static final Resolution NO_DATA = new Resolution(DnsResponseCode.NOERROR, List.of(), 0);
     static final Resolution NO_SUCH_NAME = new Resolution(DnsResponseCode.NXDOMAIN, List.of(), 0);
     static final Resolution FAILED = new Resolution(DnsResponseCode.SERVFAIL, List.of(), 0);
     static final Resolution REFUSED = new Resolution(DnsResponseCode.REFUSED, List.of(), 0);

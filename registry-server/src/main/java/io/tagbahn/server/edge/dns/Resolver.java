@@ -51,46 +51,46 @@ final class Resolver {
     private static final int WEIGHTS_MAX = Integer.MAX_VALUE - Instance.WEIGHT_MAX;
 
     private final Zone zone;
-    private final long seconds;
+    private final long ttlSeconds;
     private final Host self;
     private final Supplier<RecordData> authority;
     private final DiscoveryService discovery;
-    private final SemanticService meaning;
+    private final SemanticService semantic;
     private final Supplier<Optional<NamesByCase>> names;
     private final RandomGenerator random;
-    private final Executor own;
+    private final Executor executor;
 
     /**
      * Creates a resolver.
      *
-     * @param seconds TTL of answer records
+     * @param ttlSeconds TTL of answer records
      * @param self the advertised host of this node
      * @param names supplies the name index, or empty until it is loaded
-     * @param own the thread that the resolver is confined to
+     * @param executor the thread that the resolver is confined to
      */
     Resolver(
             Zone zone,
-            long seconds,
+            long ttlSeconds,
             Host self,
             Supplier<RecordData> authority,
             DiscoveryService discovery,
-            SemanticService meaning,
+            SemanticService semantic,
             Supplier<Optional<NamesByCase>> names,
             RandomGenerator random,
-            Executor own) {
+            Executor executor) {
         this.zone = zone;
-        this.seconds = seconds;
+        this.ttlSeconds = ttlSeconds;
         this.self = self;
         this.authority = authority;
         this.discovery = discovery;
-        this.meaning = meaning;
+        this.semantic = semantic;
         this.names = names;
         this.random = random;
-        this.own = own;
+        this.executor = executor;
     }
 
     /** @param bytesMax maximum response size, which bounds the number of instances selected */
-    CompletionStage<Resolution> to(Question question, int bytesMax) {
+    CompletionStage<Resolution> resolve(Question question, int bytesMax) {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
         if (target instanceof Target.Instances instances) {
@@ -103,7 +103,7 @@ final class Resolver {
         if (target instanceof Target.Foreign) {
             return Resolution.REFUSED;
         }
-        if (target instanceof Target.Nowhere) {
+        if (target instanceof Target.Nonexistent) {
             return Resolution.NO_SUCH_NAME;
         }
         if (target instanceof Target.Address named) {
@@ -112,7 +112,7 @@ final class Resolver {
         if (target instanceof Target.NameServer) {
             return ofAddress(self.address(), type);
         }
-        return target instanceof Target.Apex ? apex(type) : Resolution.NOTHING;
+        return target instanceof Target.Apex ? apex(type) : Resolution.NO_DATA;
     }
 
     private Resolution apex(DnsRecordType type) {
@@ -122,42 +122,42 @@ final class Resolver {
         if (type.equals(DnsRecordType.NS)) {
             return found(List.of(RecordData.nameServer(zone.nameServer(self), self.address())));
         }
-        return type.equals(DnsRecordType.ANY) ? found(List.of(RecordData.nothingInParticular())) : Resolution.NOTHING;
+        return type.equals(DnsRecordType.ANY) ? found(List.of(RecordData.minimalAny())) : Resolution.NO_DATA;
     }
 
     private Resolution ofAddress(Optional<InetAddress> address, DnsRecordType type) {
         if (type.equals(DnsRecordType.ANY)) {
-            return found(List.of(RecordData.nothingInParticular()));
+            return found(List.of(RecordData.minimalAny()));
         }
         return address.filter(known -> RecordData.typeOf(known).equals(type))
                 .map(known -> found(List.of(RecordData.address(known))))
-                .orElse(Resolution.NOTHING);
+                .orElse(Resolution.NO_DATA);
     }
 
     private Resolution found(List<RecordData> contents) {
-        return new Resolution(DnsResponseCode.NOERROR, contents, seconds);
+        return new Resolution(DnsResponseCode.NOERROR, contents, ttlSeconds);
     }
 
     // ------------------------------------------------------------ instances
 
-    private CompletionStage<Resolution> instances(Target.Instances target, DnsRecordType type, int most) {
-        CompletionStage<Collection<Instance>> there;
+    private CompletionStage<Resolution> instances(Target.Instances target, DnsRecordType type, int max) {
+        CompletionStage<Collection<Instance>> lookup;
         try {
-            there = target.source() instanceof Target.Service service
+            lookup = target.source() instanceof Target.Service service
                     ? ofService(service)
                     : ofConcept((Target.Concept) target.source());
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
-        BiFunction<Collection<Instance>, Throwable, Resolution> what =
-                (found, error) -> error == null ? told(found, target, type, most) : failed(error, target);
+        BiFunction<Collection<Instance>, Throwable, Resolution> handler =
+                (found, error) -> error == null ? toResolution(found, target, type, max) : failed(error, target);
         // A local lookup is already complete, so there is no need to switch threads.
-        return there.toCompletableFuture().isDone() ? there.handle(what) : there.handleAsync(what, own);
+        return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
     }
 
     private CompletionStage<Collection<Instance>> ofService(Target.Service service) {
-        if (!NamesByCase.isName(service.asked())) {
-            throw new InvalidServiceName("not representable as a DNS name", service.asked());
+        if (!NamesByCase.isName(service.name())) {
+            throw new InvalidServiceName("not representable as a DNS name", service.name());
         }
         List<String> spellings = spellings(service);
         // Reject invalid tags now: a later rejection would not show whether the name exists.
@@ -168,8 +168,8 @@ final class Resolver {
     /** Returns the case variants to look up. A newly registered name may not be indexed yet. */
     private List<String> spellings(Target.Service service) {
         List<String> known =
-                names.get().map(there -> there.spellings(service.folded())).orElse(List.of());
-        return known.isEmpty() ? List.copyOf(new LinkedHashSet<>(List.of(service.asked(), service.folded()))) : known;
+                names.get().map(lookup -> lookup.spellings(service.folded())).orElse(List.of());
+        return known.isEmpty() ? List.copyOf(new LinkedHashSet<>(List.of(service.name(), service.folded()))) : known;
     }
 
     private static Collection<Instance> distinct(PeersByTag found) {
@@ -179,7 +179,7 @@ final class Resolver {
     }
 
     private CompletionStage<Collection<Instance>> ofConcept(Target.Concept concept) {
-        return meaning.semanticDiscover(concept.query(), Optional.empty(), CallContext.NONE)
+        return semantic.semanticDiscover(concept.query(), Optional.empty(), CallContext.NONE)
                 .thenApply(Resolver::distinct);
     }
 
@@ -201,7 +201,7 @@ final class Resolver {
     private Resolution failed(Throwable error, Target.Instances target) {
         Throwable cause = Futures.cause(error);
         if (cause instanceof NoPeersAvailable) {
-            return none(target);
+            return noInstances(target);
         }
         if (cause instanceof Unauthorized) {
             return Resolution.REFUSED;
@@ -213,35 +213,34 @@ final class Resolver {
     }
 
     /** Chooses between NODATA and NXDOMAIN when no instance is available, depending on whether the name exists. */
-    private Resolution none(Target.Instances target) {
+    private Resolution noInstances(Target.Instances target) {
         if (!(target.source() instanceof Target.Service service)) {
-            return target.form() == Target.Form.NAMED_PORT ? Resolution.NO_SUCH_NAME : Resolution.NOTHING;
+            return target.form() == Target.Form.NAMED_PORT ? Resolution.NO_SUCH_NAME : Resolution.NO_DATA;
         }
         Optional<NamesByCase> known = names.get();
         if (known.isEmpty()) {
             return Resolution.FAILED;
         }
-        boolean isThere = known.get().isThere(service.folded()) && target.form() != Target.Form.NAMED_PORT;
-        return isThere ? Resolution.NOTHING : Resolution.NO_SUCH_NAME;
+        boolean exists = known.get().exists(service.folded()) && target.form() != Target.Form.NAMED_PORT;
+        return exists ? Resolution.NO_DATA : Resolution.NO_SUCH_NAME;
     }
 
-    private Resolution told(Collection<Instance> instances, Target.Instances target, DnsRecordType type, int most) {
+    private Resolution toResolution(
+            Collection<Instance> instances, Target.Instances target, DnsRecordType type, int max) {
         if (instances.isEmpty()) {
-            return none(target);
+            return noInstances(target);
         }
         if (target.form() == Target.Form.NAMED_PORT
                 && instances.stream().noneMatch(each -> port(each, target).isPresent())) {
             return Resolution.NO_SUCH_NAME;
         }
         if (type.equals(DnsRecordType.ANY)) {
-            return target.form() == Target.Form.BETWEEN
-                    ? Resolution.NOTHING
-                    : found(List.of(RecordData.nothingInParticular()));
+            return target.form() == Target.Form.BETWEEN ? Resolution.NO_DATA : found(List.of(RecordData.minimalAny()));
         }
         if (type.equals(DnsRecordType.SRV) && target.form() != Target.Form.BETWEEN) {
-            return found(services(instances, target, most));
+            return found(services(instances, target, max));
         }
-        return target.form() == Target.Form.PLAIN ? found(addresses(instances, type, most)) : Resolution.NOTHING;
+        return target.form() == Target.Form.PLAIN ? found(addresses(instances, type, max)) : Resolution.NO_DATA;
     }
 
     private static OptionalInt port(Instance instance, Target.Instances target) {
@@ -256,7 +255,7 @@ final class Resolver {
 
     private record Service(Host host, int port, int weight) {}
 
-    private List<RecordData> services(Collection<Instance> instances, Target.Instances target, int most) {
+    private List<RecordData> services(Collection<Instance> instances, Target.Instances target, int max) {
         Map<Service, Integer> weights = new LinkedHashMap<>();
         Set<Service> places = new HashSet<>();
         for (Instance instance : instances) {
@@ -267,14 +266,14 @@ final class Resolver {
             }
         }
         List<RecordData> contents = new ArrayList<>();
-        for (Service each : WeightedShuffle.of(weights, most, random)) {
+        for (Service each : WeightedShuffle.of(weights, max, random)) {
             contents.add(RecordData.service(each.weight(), each.port(), each.host(), zone));
         }
         return contents;
     }
 
     /** A and AAAA records carry no weight, so addresses of weight 0 are returned only if there are no others. */
-    private List<RecordData> addresses(Collection<Instance> instances, DnsRecordType type, int most) {
+    private List<RecordData> addresses(Collection<Instance> instances, DnsRecordType type, int max) {
         Map<InetAddress, Integer> weights = new LinkedHashMap<>();
         for (Instance instance : instances) {
             instance.host()
@@ -285,7 +284,7 @@ final class Resolver {
         if (weights.values().stream().anyMatch(weight -> weight > 0)) {
             weights.values().removeIf(weight -> weight == 0);
         }
-        return WeightedShuffle.of(weights, most, random).stream()
+        return WeightedShuffle.of(weights, max, random).stream()
                 .map(RecordData::address)
                 .toList();
     }

@@ -31,30 +31,30 @@ final class Responder {
     private static final Set<DnsRecordType> TRANSFERS = Set.of(DnsRecordType.AXFR, DnsRecordType.IXFR);
 
     private final Zone zone;
-    private final Resolver answers;
+    private final Resolver resolver;
     private final Supplier<RecordData> authority;
     private final long authoritySeconds;
     private final int udpBytesMax;
-    private final DnsAdmission gate;
+    private final DnsAdmission admission;
     private final LongSupplier ticker;
     private final DnsCounts counts;
     private int waiting;
 
     Responder(
             Zone zone,
-            Resolver answers,
+            Resolver resolver,
             Supplier<RecordData> authority,
             long authoritySeconds,
             int udpBytesMax,
-            DnsAdmission gate,
+            DnsAdmission admission,
             LongSupplier ticker,
             DnsCounts counts) {
         this.zone = zone;
-        this.answers = answers;
+        this.resolver = resolver;
         this.authority = authority;
         this.authoritySeconds = authoritySeconds;
         this.udpBytesMax = udpBytesMax;
-        this.gate = gate;
+        this.admission = admission;
         this.ticker = ticker;
         this.counts = counts;
     }
@@ -71,11 +71,11 @@ final class Responder {
      *
      * @param sinceNanos earliest possible arrival time of the query
      */
-    record Asker(SocketAddress address, long sinceNanos) {}
+    record Sender(SocketAddress address, long sinceNanos) {}
 
     /** Returns the sender of a query that was just read. */
-    Asker asker(SocketAddress address) {
-        return new Asker(address, gate.unreadSince(ticker.getAsLong()));
+    Sender sender(SocketAddress address) {
+        return new Sender(address, admission.unreadSince(ticker.getAsLong()));
     }
 
     /**
@@ -85,31 +85,32 @@ final class Responder {
      * @param response creates the empty response message
      * @param ready receives the finished response
      */
-    void answer(Query query, Asker asker, int bytesMax, Supplier<DnsResponse> response, Consumer<DnsResponse> ready) {
+    void respond(
+            Query query, Sender sender, int bytesMax, Supplier<DnsResponse> response, Consumer<DnsResponse> ready) {
         long beganNanos = ticker.getAsLong();
-        Optional<DnsResponseCode> refusal = refusal(query).or(() -> busy(asker, beganNanos));
-        if (refusal.isPresent()) {
-            ready.accept(refused(query, refusal.get(), bytesMax, response));
+        Optional<DnsResponseCode> errorCode = validate(query).or(() -> shed(sender, beganNanos));
+        if (errorCode.isPresent()) {
+            ready.accept(errorResponse(query, errorCode.get(), bytesMax, response));
             return;
         }
         waiting++;
-        CompletionStage<Resolution> found = answers.to(query.questions().get(0), bytesMax);
+        CompletionStage<Resolution> found = resolver.resolve(query.questions().get(0), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
-            gate.waits();
+            admission.waitStarted();
         }
-        found.whenComplete((told, error) -> {
+        found.whenComplete((resolution, error) -> {
             waiting--;
             if (waits) {
-                gate.answered(ticker.getAsLong() - beganNanos);
+                admission.waitEnded(ticker.getAsLong() - beganNanos);
             }
             if (error != null) {
                 log.error("DNS query failed", error);
             }
             ready.accept(
                     error == null
-                            ? told(query, told, bytesMax, response)
-                            : refused(query, DnsResponseCode.SERVFAIL, bytesMax, response));
+                            ? successResponse(query, resolution, bytesMax, response)
+                            : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax, response));
         });
     }
 
@@ -118,7 +119,7 @@ final class Responder {
     }
 
     /** Returns the error code for a malformed or unsupported query, or empty if the query is valid. */
-    private Optional<DnsResponseCode> refusal(Query query) {
+    private Optional<DnsResponseCode> validate(Query query) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Optional.of(DnsResponseCode.NOTIMP);
         }
@@ -142,32 +143,32 @@ final class Responder {
     }
 
     /** Sheds load with SERVFAIL. DNS has no code for overload, and SERVFAIL makes resolvers try another server. */
-    private Optional<DnsResponseCode> busy(Asker asker, long nowNanos) {
-        if (waiting < WAITING_MAX && gate.admits(asker.address(), asker.sinceNanos(), nowNanos)) {
+    private Optional<DnsResponseCode> shed(Sender sender, long nowNanos) {
+        if (waiting < WAITING_MAX && admission.admits(sender.address(), sender.sinceNanos(), nowNanos)) {
             return Optional.empty();
         }
         counts.busy.increment();
         return Optional.of(DnsResponseCode.SERVFAIL);
     }
 
-    private DnsResponse refused(Query query, DnsResponseCode code, int bytesMax, Supplier<DnsResponse> response) {
-        DnsResponse message = begun(query, response);
-        new Reply(message, bytesMax, udpBytesMax).tell(query, code);
-        counts.answered(code);
+    private DnsResponse errorResponse(Query query, DnsResponseCode code, int bytesMax, Supplier<DnsResponse> response) {
+        DnsResponse message = newResponse(query, response);
+        new Reply(message, bytesMax, udpBytesMax).write(query, code);
+        counts.countResponse(code);
         return message;
     }
 
-    private DnsResponse told(Query query, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
-        DnsResponse message = begun(query, response);
-        new Reply(message, bytesMax, udpBytesMax).tell(query, found, zone, authority.get(), authoritySeconds);
-        counts.answered(found.code());
+    private DnsResponse successResponse(Query query, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
+        DnsResponse message = newResponse(query, response);
+        new Reply(message, bytesMax, udpBytesMax).write(query, found, zone, authority.get(), authoritySeconds);
+        counts.countResponse(found.code());
         if (message.isTruncated()) {
             counts.truncated.increment();
         }
         return message;
     }
 
-    private static DnsResponse begun(Query query, Supplier<DnsResponse> response) {
+    private static DnsResponse newResponse(Query query, Supplier<DnsResponse> response) {
         DnsResponse message = response.get();
         message.setRecursionDesired(query.recursionDesired());
         return message;

@@ -17,7 +17,7 @@ sealed interface Target {
     record Empty() implements Target {}
 
     /** A name that does not exist. */
-    record Nowhere() implements Target {}
+    record Nonexistent() implements Target {}
 
     /** The name of the domain's authoritative server. */
     record NameServer() implements Target {}
@@ -42,10 +42,10 @@ sealed interface Target {
     /**
      * The instances of a service.
      *
-     * @param asked the name as it was queried
+     * @param name the name as it was queried
      * @param folded the name in lower case
      */
-    record Service(String asked, String folded) implements Source {}
+    record Service(String name, String folded) implements Source {}
 
     /** The instances that offer a concept. */
     record Concept(MatchQuery query) implements Source {}

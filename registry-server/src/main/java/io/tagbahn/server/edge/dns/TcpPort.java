@@ -82,7 +82,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
     void closeIdle() {
         long nowNanos = ticker.getAsLong();
         for (Connection connection : Set.copyOf(connections)) {
-            if (nowNanos - connection.headwayNanos > idleNanos) {
+            if (nowNanos - connection.progressNanos > idleNanos) {
                 counts.connectionsTimedOut.increment();
                 connection.channel.close();
             }
@@ -109,17 +109,17 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
     }
 
     /** A query that was read but not yet dispatched. */
-    private record Unbegun(Query query, Responder.Asker asker) {}
+    private record QueuedQuery(Query query, Responder.Sender sender) {}
 
     private final class Connection extends SimpleChannelInboundHandler<Query> {
 
         private final Channel channel;
-        private long headwayNanos = ticker.getAsLong();
+        private long progressNanos = ticker.getAsLong();
         /** Queries that wait for pending ones to finish. Bounded by the number that fits in one read. */
-        private final Deque<Unbegun> unbegun = new ArrayDeque<>();
+        private final Deque<QueuedQuery> queued = new ArrayDeque<>();
 
         private int waiting;
-        private boolean beginning;
+        private boolean dispatching;
 
         Connection(Channel channel) {
             this.channel = channel;
@@ -128,45 +128,45 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, Query query) {
             counts.queriesTcp.increment();
-            headwayNanos = ticker.getAsLong();
-            unbegun.add(new Unbegun(query, responder.asker(channel.remoteAddress())));
-            begin(context);
+            progressNanos = ticker.getAsLong();
+            queued.add(new QueuedQuery(query, responder.sender(channel.remoteAddress())));
+            dispatch(context);
         }
 
         /** Dispatches queued queries up to the pending limit, and keeps reading only if there is capacity left. */
-        private void begin(ChannelHandlerContext context) {
-            if (beginning) {
+        private void dispatch(ChannelHandlerContext context) {
+            if (dispatching) {
                 return; // re-entered by a synchronous response
             }
-            beginning = true;
-            while (hasRoom() && !unbegun.isEmpty()) {
-                Unbegun next = unbegun.remove();
+            dispatching = true;
+            while (hasCapacity() && !queued.isEmpty()) {
+                QueuedQuery next = queued.remove();
                 Query query = next.query();
                 waiting++;
-                responder.answer(
+                responder.respond(
                         query,
-                        next.asker(),
+                        next.sender(),
                         Responder.tcpBytesMax(),
                         () -> new DefaultDnsResponse(query.id(), query.opCode()),
-                        response -> answered(context, response));
+                        response -> send(context, response));
             }
-            beginning = false;
-            channel.config().setAutoRead(hasRoom());
+            dispatching = false;
+            channel.config().setAutoRead(hasCapacity());
         }
 
-        private boolean hasRoom() {
+        private boolean hasCapacity() {
             return waiting < WAITING_MAX && channel.isWritable();
         }
 
-        private void answered(ChannelHandlerContext context, DnsResponse response) {
+        private void send(ChannelHandlerContext context, DnsResponse response) {
             waiting--;
-            context.writeAndFlush(response).addListener(written -> headwayNanos = ticker.getAsLong());
-            begin(context);
+            context.writeAndFlush(response).addListener(written -> progressNanos = ticker.getAsLong());
+            dispatch(context);
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            begin(context);
+            dispatch(context);
         }
 
         @Override

@@ -35,7 +35,7 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
         channel.pipeline()
                 .addLast("reader", new Reader())
                 .addLast("writer", new DatagramDnsResponseEncoder(new RecordWriter()))
-                .addLast("answers", new Asked());
+                .addLast("answers", new QueryHandler());
     }
 
     private record Datagram(Query query, InetSocketAddress from) {}
@@ -60,19 +60,19 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
         }
     }
 
-    private final class Asked extends SimpleChannelInboundHandler<Datagram> {
+    private final class QueryHandler extends SimpleChannelInboundHandler<Datagram> {
 
         @Override
-        protected void channelRead0(ChannelHandlerContext context, Datagram asked) {
+        protected void channelRead0(ChannelHandlerContext context, Datagram datagram) {
             counts.queriesUdp.increment();
-            Query query = asked.query();
-            responder.answer(
+            Query query = datagram.query();
+            responder.respond(
                     query,
-                    responder.asker(asked.from()),
+                    responder.sender(datagram.from()),
                     responder.udpBytesMax(query),
                     () -> new DatagramDnsResponse(
                             (InetSocketAddress) context.channel().localAddress(),
-                            asked.from(),
+                            datagram.from(),
                             query.id(),
                             query.opCode()),
                     response -> {

@@ -17,25 +17,25 @@ final class WeightedShuffle {
 
     private static final double LAST = 1e300;
 
-    private record Lot<T>(double key, T of) {}
+    private record Keyed<T>(double key, T of) {}
 
     private WeightedShuffle() {}
 
-    /** @param most maximum number of items to return; the rest are discarded */
-    static <T> List<T> of(Map<T, Integer> weights, int most, RandomGenerator random) {
-        PriorityQueue<Lot<T>> first =
-                new PriorityQueue<>(Comparator.<Lot<T>>comparingDouble(Lot::key).reversed());
-        weights.forEach((thing, weight) -> {
-            double chance = random.nextDouble();
-            double key = weight > 0 ? -Math.log1p(-chance) / weight : LAST * (1 + chance);
-            first.add(new Lot<>(key, thing));
-            if (first.size() > most) {
+    /** @param max maximum number of items to return; the rest are discarded */
+    static <T> List<T> of(Map<T, Integer> weights, int max, RandomGenerator random) {
+        PriorityQueue<Keyed<T>> first = new PriorityQueue<>(
+                Comparator.<Keyed<T>>comparingDouble(Keyed::key).reversed());
+        weights.forEach((item, weight) -> {
+            double uniform = random.nextDouble();
+            double key = weight > 0 ? -Math.log1p(-uniform) / weight : LAST * (1 + uniform);
+            first.add(new Keyed<>(key, item));
+            if (first.size() > max) {
                 first.poll();
             }
         });
         List<T> drawn = new ArrayList<>(first.size());
-        for (Lot<T> lot = first.poll(); lot != null; lot = first.poll()) {
-            drawn.add(lot.of());
+        for (Keyed<T> keyed = first.poll(); keyed != null; keyed = first.poll()) {
+            drawn.add(keyed.of());
         }
         Collections.reverse(drawn);
         return drawn;

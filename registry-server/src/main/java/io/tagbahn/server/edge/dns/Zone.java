@@ -35,7 +35,7 @@ final class Zone {
     }
 
     Target locate(DomainName name) {
-        Optional<List<String>> below = name.labelsBelow(domain);
+        Optional<List<String>> below = name.labelsBefore(domain);
         if (below.isEmpty()) {
             return new Target.Foreign();
         }
@@ -44,15 +44,15 @@ final class Zone {
             return new Target.Apex();
         }
         if (labels.contains("")) {
-            return new Target.Nowhere();
+            return new Target.Nonexistent();
         }
         String kind = DomainName.folded(labels.get(labels.size() - 1));
         List<String> rest = labels.subList(0, labels.size() - 1);
         return switch (kind) {
             case SERVICE, CONCEPT -> rest.isEmpty() ? new Target.Empty() : instances(kind, rest);
             case ADDRESS -> rest.isEmpty() ? new Target.Empty() : address(rest);
-            case NAME_SERVER -> rest.isEmpty() ? new Target.NameServer() : new Target.Nowhere();
-            default -> new Target.Nowhere();
+            case NAME_SERVER -> rest.isEmpty() ? new Target.NameServer() : new Target.Nonexistent();
+            default -> new Target.Nonexistent();
         };
     }
 
@@ -74,26 +74,28 @@ final class Zone {
     }
 
     private Target instances(String kind, List<String> labels, Target.Form form, String port) {
-        String asked = String.join(".", labels);
-        String folded = DomainName.folded(asked);
+        String queried = String.join(".", labels);
+        String folded = DomainName.folded(queried);
         if (kind.equals(SERVICE)) {
-            return new Target.Instances(new Target.Service(asked, folded), form, port);
+            return new Target.Instances(new Target.Service(queried, folded), form, port);
         }
         MatchQuery concept = concepts.get(folded);
-        return concept == null ? new Target.Nowhere() : new Target.Instances(new Target.Concept(concept), form, port);
+        return concept == null
+                ? new Target.Nonexistent()
+                : new Target.Instances(new Target.Concept(concept), form, port);
     }
 
     private static Target address(List<String> labels) {
         String digits = DomainName.folded(labels.get(0));
         if (labels.size() > 1 || !HEX.matcher(digits).matches()) {
-            return new Target.Nowhere();
+            return new Target.Nonexistent();
         }
         // An IPv4-mapped IPv6 address is served only under the name of its IPv4 address.
         Host host = Host.ofAddress(HexFormat.of().parseHex(digits));
         return host.address()
                 .filter(address -> address.getAddress().length * 2 == digits.length())
                 .<Target>map(Target.Address::new)
-                .orElseGet(Target.Nowhere::new);
+                .orElseGet(Target.Nonexistent::new);
     }
 
     /** Returns the name that clients connect to: the host name, or a name in this zone that encodes the IP address. */
@@ -102,11 +104,11 @@ final class Zone {
     }
 
     private DomainName nameOf(InetAddress address) {
-        return domain.below(HexFormat.of().formatHex(address.getAddress()), ADDRESS);
+        return domain.prepend(HexFormat.of().formatHex(address.getAddress()), ADDRESS);
     }
 
     /** Returns the name of this server: its host name, or a name in this zone if it has only an IP address. */
     DomainName nameServer(Host self) {
-        return self.address().isPresent() ? domain.below(NAME_SERVER) : DomainName.parse(self.toString());
+        return self.address().isPresent() ? domain.prepend(NAME_SERVER) : DomainName.parse(self.toString());
     }
 }

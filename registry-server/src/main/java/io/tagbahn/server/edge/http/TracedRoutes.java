@@ -12,7 +12,7 @@ public final class TracedRoutes {
     /** Returns a route that runs each sampled request in a server span. */
     public static Route of(Route route, Tracing tracing) {
         return new Route(route.method(), route.template(), route.parameters(), route.operation(), call -> {
-            Span span = tracing.answering(
+            Span span = tracing.startServerSpan(
                     route.method() + " " + route.template(),
                     call.request().context().traceParent());
             if (span == null) {

@@ -286,7 +286,7 @@ public final class PeerClient implements RemoteReplica {
                     new Unreachable("the deadline passed before node " + id + " could be called"));
         }
         Span current = Span.current();
-        Span span = current == null ? null : current.asking(method, id);
+        Span span = current == null ? null : current.startClientSpan(method, id);
         A sent = arguments.apply(caller.toWire(ring.getAsLong(), deadlineNanos, nowNanos, span));
         StallDetector.Sent then = stallDetector.sent(lateReplies());
         CompletionStage<V> response = client.call(method, sent, newResult, left).handle((result, error) -> {

@@ -20,7 +20,7 @@ final class BlockingCalls {
     private BlockingCalls() {}
 
     /** @throws RegistryException if the stage fails; {@link Overloaded} if it times out */
-    static <T> T within(CompletionStage<T> stage, Duration time) {
+    static <T> T await(CompletionStage<T> stage, Duration time) {
         try {
             return stage.toCompletableFuture().get(Math.max(0, time.toNanos()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {

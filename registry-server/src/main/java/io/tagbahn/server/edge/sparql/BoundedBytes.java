@@ -9,11 +9,11 @@ import java.util.Arrays;
 /** A response buffer with a size limit. */
 final class BoundedBytes extends OutputStream {
 
-    private static final int FIRST = 8_192;
+    private static final int INITIAL_BYTES = 8_192;
 
     private final Budget budget;
     private final int bytesMax;
-    private byte[] bytes = new byte[FIRST];
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int size;
 
     BoundedBytes(Budget budget, int bytesMax) {
@@ -23,18 +23,18 @@ final class BoundedBytes extends OutputStream {
 
     @Override
     public void write(int each) {
-        room(1);
+        ensureCapacity(1);
         bytes[size++] = (byte) each;
     }
 
     @Override
     public void write(byte[] more, int from, int count) {
-        room(count);
+        ensureCapacity(count);
         System.arraycopy(more, from, bytes, size, count);
         size += count;
     }
 
-    private void room(int count) {
+    private void ensureCapacity(int count) {
         budget.step();
         if ((long) size + count > bytesMax) {
             throw budget.fail(new InvalidArgument(

@@ -115,7 +115,7 @@ final class BoundedExecutor extends OpExecutor {
             budget.step();
             Binding row = super.moveToNextBinding();
             if (use == Use.KEPT || (use == Use.GROUPED && isNewGroup(row))) {
-                budget.hold();
+                budget.retainRow();
             }
             return row;
         }

@@ -176,7 +176,7 @@ final class BoundedFunctions extends ExprTransformCopy {
             for (NodeValue value : values) {
                 length += text(value).length();
             }
-            budget.value(length);
+            budget.chargeValue(length);
             return super.eval(values);
         }
 
@@ -198,10 +198,10 @@ final class BoundedFunctions extends ExprTransformCopy {
         @Override
         public NodeValue eval(NodeValue value) {
             if ((long) text(value).length() * LONGER_AT_MOST > 10L * Budget.VALUE_CHARS_MAX) {
-                budget.value(Long.MAX_VALUE / 2);
+                budget.chargeValue(Long.MAX_VALUE / 2);
             }
             NodeValue encoded = super.eval(value);
-            budget.value(text(encoded).length());
+            budget.chargeValue(text(encoded).length());
             return encoded;
         }
 
@@ -220,7 +220,7 @@ final class BoundedFunctions extends ExprTransformCopy {
 
         @Override
         public NodeValue eval(NodeValue one, NodeValue other) {
-            budget.value(digits(one) + digits(other));
+            budget.chargeValue(digits(one) + digits(other));
             return super.eval(one, other);
         }
 
@@ -241,7 +241,7 @@ final class BoundedFunctions extends ExprTransformCopy {
 
         @Override
         public NodeValue eval(NodeValue value) {
-            budget.value((long) text(value).length() + more);
+            budget.chargeValue((long) text(value).length() + more);
             return value;
         }
 
@@ -292,15 +292,15 @@ final class BoundedFunctions extends ExprTransformCopy {
             }
             Matcher matcher = patterns.matcher(pattern, flags, text.getLiteralLexicalForm());
             StringBuilder replaced = new StringBuilder();
-            String whole = text.getLiteralLexicalForm();
+            String input = text.getLiteralLexicalForm();
             int end = 0;
             while (matcher.find()) {
-                replaced.append(whole, end, matcher.start());
+                replaced.append(input, end, matcher.start());
                 expand(replacement, matcher, replaced);
                 end = matcher.end();
             }
-            replaced.append(whole, end, whole.length());
-            budget.value(replaced.length());
+            replaced.append(input, end, input.length());
+            budget.chargeValue(replaced.length());
             return NodeValue.makeNode(like(text, replaced.toString()));
         }
 
@@ -323,7 +323,7 @@ final class BoundedFunctions extends ExprTransformCopy {
                 } else {
                     replaced.append(next == '\\' ? replacement.charAt(at++) : next);
                 }
-                budget.fits(replaced.length());
+                budget.checkLength(replaced.length());
             }
         }
 

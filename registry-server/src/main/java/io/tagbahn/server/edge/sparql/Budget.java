@@ -25,21 +25,21 @@ final class Budget {
     /** Maximum total characters of all values that a query computes. */
     private static final long CHARS_MAX = 32_000_000;
 
-    private static final int STEPS_PER_LOOK = 64;
+    private static final int STEPS_PER_CHECK = 64;
 
-    private final SparqlTerms terms;
+    private final SparqlTerms config;
     private final LongSupplier ticker;
     private final Duration time;
     private final long endNanos;
 
     private int steps;
-    private long held;
+    private long retainedRows;
     private long chars;
     private @Nullable RegistryException failure;
 
     /** @param time the time limit, starting now */
-    Budget(SparqlTerms terms, LongSupplier ticker, Duration time) {
-        this.terms = terms;
+    Budget(SparqlTerms config, LongSupplier ticker, Duration time) {
+        this.config = config;
         this.ticker = ticker;
         this.time = time;
         this.endNanos = ticker.getAsLong() + time.toNanos();
@@ -56,21 +56,21 @@ final class Budget {
 
     /** Call for every triple, row and character examined. */
     void step() {
-        if (isTimeToLook()) {
-            look();
+        if (isCheckDue()) {
+            checkDeadline();
         }
     }
 
-    private boolean isTimeToLook() {
+    private boolean isCheckDue() {
         if (failure != null) {
             throw new QueryCancelledException();
         }
-        steps = (steps + 1) % STEPS_PER_LOOK;
+        steps = (steps + 1) % STEPS_PER_CHECK;
         return steps == 0;
     }
 
     /** Checks the deadline now. Call before an operation that may cost thousands of steps. */
-    void look() {
+    void checkDeadline() {
         if (nanosLeft() <= 0) {
             throw fail(new Overloaded(
                     "query took longer than " + time.toMillis()
@@ -81,25 +81,25 @@ final class Budget {
     }
 
     /** Call for every row kept in memory. */
-    void hold() {
+    void retainRow() {
         step();
-        if (++held > terms.rowsHeld()) {
+        if (++retainedRows > config.rowsHeld()) {
             throw fail(
                     new InvalidArgument(
                             "query",
-                            "needs more than " + terms.rowsHeld()
+                            "needs more than " + config.rowsHeld()
                                     + " rows in memory to sort, group, join or deduplicate; narrow the input of these operations"));
         }
     }
 
     /** Call for every computed value. If the value may be large, call before allocating it. */
-    void value(long length) {
-        fits(length);
-        keep(length);
+    void chargeValue(long length) {
+        checkLength(length);
+        retainChars(length);
     }
 
     /** Checks the length of a value that is still being built. */
-    void fits(long length) {
+    void checkLength(long length) {
         step();
         if (length > VALUE_CHARS_MAX) {
             throw fail(new InvalidArgument("query", "computes a value longer than " + VALUE_CHARS_MAX + " characters"));
@@ -107,13 +107,13 @@ final class Budget {
     }
 
     /** Call for a value that may stay in memory until the query ends. */
-    void keep(long length) {
+    void retainChars(long length) {
         chars += length;
-        room(0);
+        checkTotal(0);
     }
 
     /** Checks that temporary values of this total length fit in addition to the retained ones. */
-    void room(long length) {
+    void checkTotal(long length) {
         if (chars + length > CHARS_MAX) {
             throw fail(
                     new InvalidArgument("query", "computes values of more than " + CHARS_MAX + " characters in total"));

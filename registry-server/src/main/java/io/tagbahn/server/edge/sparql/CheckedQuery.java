@@ -85,8 +85,8 @@ final class CheckedQuery {
         Walker.walk(algebra, new Operations(), new Expressions());
     }
 
-    private static InvalidArgument refused(String what) {
-        return new InvalidArgument("query", what);
+    private static InvalidArgument unsupported(String reason) {
+        return new InvalidArgument("query", reason);
     }
 
     private static void check(Expr expression) {
@@ -109,22 +109,22 @@ final class CheckedQuery {
 
         @Override
         public void visit(OpService service) {
-            throw refused("SERVICE is not supported; queries can read only the registry");
+            throw unsupported("SERVICE is not supported; queries can read only the registry");
         }
 
         @Override
         public void visit(OpPropFunc function) {
-            throw refused("property functions are not supported");
+            throw unsupported("property functions are not supported");
         }
 
         @Override
         public void visit(OpProcedure procedure) {
-            throw refused("procedures are not supported");
+            throw unsupported("procedures are not supported");
         }
 
         @Override
         public void visit(OpExt extension) {
-            throw refused("extensions are not supported");
+            throw unsupported("extensions are not supported");
         }
     }
 
@@ -133,23 +133,23 @@ final class CheckedQuery {
         @Override
         public void visit(ExprFunctionN function) {
             if (function instanceof E_Call) {
-                throw refused("CALL is not supported");
+                throw unsupported("CALL is not supported");
             }
             if (function instanceof E_Function named && !CASTS.contains(named.getFunctionIRI())) {
-                throw refused("function <" + named.getFunctionIRI()
+                throw unsupported("function <" + named.getFunctionIRI()
                         + "> is not supported; use the built-in functions and casts of SPARQL 1.1");
             }
         }
 
         @Override
         public void visit(ExprTripleTerm term) {
-            throw refused("triple terms are not supported");
+            throw unsupported("triple terms are not supported");
         }
 
         @Override
         public void visit(ExprAggregator aggregated) {
             if (aggregated.getAggregator() instanceof AggCustom custom) {
-                throw refused("aggregate <" + custom.getIRI() + "> is not supported");
+                throw unsupported("aggregate <" + custom.getIRI() + "> is not supported");
             }
             if (aggregated.getAggregator().getExprList() != null) {
                 for (Expr argument : aggregated.getAggregator().getExprList()) {

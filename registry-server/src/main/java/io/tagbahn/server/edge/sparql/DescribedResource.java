@@ -29,18 +29,18 @@ sealed interface DescribedResource {
     Node node();
 
     /** Sends all triples of the resource to the sink. */
-    void tell(Sink sink);
+    void emit(Sink sink);
 
     /** Returns whether the resource can have triples with this predicate. */
     boolean has(Node predicate);
 
     /** Receives triples one at a time. */
     interface Sink {
-        void take(Node subject, Node predicate, Node object);
+        void accept(Node subject, Node predicate, Node object);
     }
 
     /** An instance. Its named ports and metadata entries are sub-resources, identified by IRI fragments. */
-    record OfInstance(Node node, RegistrationView registered, Instant readAt) implements DescribedResource {
+    record OfInstance(Node node, RegistrationView registration, Instant readAt) implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
                 RegistryVocabulary.A,
@@ -74,65 +74,65 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            Instance instance = registered.instance();
-            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.INSTANCE_CLASS);
-            sink.take(
+        public void emit(Sink sink) {
+            Instance instance = registration.instance();
+            sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.INSTANCE_CLASS);
+            sink.accept(
                     node,
                     RegistryVocabulary.ID,
                     RegistryVocabulary.text(instance.id().value()));
-            sink.take(
+            sink.accept(
                     node,
                     RegistryVocabulary.SERVICE,
                     RegistryVocabulary.service(instance.serviceName().value()));
-            sink.take(
+            sink.accept(
                     node,
                     RegistryVocabulary.SERVICE_NAME,
                     RegistryVocabulary.text(instance.serviceName().value()));
-            sink.take(
+            sink.accept(
                     node,
                     RegistryVocabulary.HOST,
                     RegistryVocabulary.text(instance.host().toString()));
-            sink.take(node, RegistryVocabulary.PORT, RegistryVocabulary.integer(instance.port()));
-            tellPlace(node, instance.locality(), sink);
-            sink.take(node, RegistryVocabulary.WEIGHT, RegistryVocabulary.integer(instance.weight()));
-            sink.take(node, RegistryVocabulary.STATUS, RegistryVocabulary.of(registered.status()));
-            sink.take(node, RegistryVocabulary.OWN_STATUS, RegistryVocabulary.of(instance.status()));
-            registered
+            sink.accept(node, RegistryVocabulary.PORT, RegistryVocabulary.integer(instance.port()));
+            emitLocality(node, instance.locality(), sink);
+            sink.accept(node, RegistryVocabulary.WEIGHT, RegistryVocabulary.integer(instance.weight()));
+            sink.accept(node, RegistryVocabulary.STATUS, RegistryVocabulary.of(registration.status()));
+            sink.accept(node, RegistryVocabulary.OWN_STATUS, RegistryVocabulary.of(instance.status()));
+            registration
                     .operatorStatus()
                     .ifPresent(status ->
-                            sink.take(node, RegistryVocabulary.OPERATOR_STATUS, RegistryVocabulary.of(status)));
-            registered
+                            sink.accept(node, RegistryVocabulary.OPERATOR_STATUS, RegistryVocabulary.of(status)));
+            registration
                     .operatorReason()
                     .ifPresent(reason ->
-                            sink.take(node, RegistryVocabulary.OPERATOR_REASON, RegistryVocabulary.text(reason)));
-            registered
+                            sink.accept(node, RegistryVocabulary.OPERATOR_REASON, RegistryVocabulary.text(reason)));
+            registration
                     .failing()
                     .ifPresent(reason ->
-                            sink.take(node, RegistryVocabulary.HEALTH_REASON, RegistryVocabulary.text(reason)));
-            sink.take(node, RegistryVocabulary.GENERATION, RegistryVocabulary.integer(registered.generation()));
-            sink.take(node, RegistryVocabulary.LEASE_SECONDS, seconds(registered.lease()));
-            sink.take(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registered.remaining())));
-            for (String tag : registered.tags()) {
-                sink.take(node, RegistryVocabulary.TAG, RegistryVocabulary.tag(tag));
+                            sink.accept(node, RegistryVocabulary.HEALTH_REASON, RegistryVocabulary.text(reason)));
+            sink.accept(node, RegistryVocabulary.GENERATION, RegistryVocabulary.integer(registration.generation()));
+            sink.accept(node, RegistryVocabulary.LEASE_SECONDS, seconds(registration.lease()));
+            sink.accept(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registration.remaining())));
+            for (String tag : registration.tags()) {
+                sink.accept(node, RegistryVocabulary.TAG, RegistryVocabulary.tag(tag));
             }
-            tellParts(instance, sink);
+            emitParts(instance, sink);
         }
 
-        private void tellParts(Instance instance, Sink sink) {
+        private void emitParts(Instance instance, Sink sink) {
             new TreeMap<>(instance.namedPorts()).forEach((name, port) -> {
                 Node part = RegistryVocabulary.iri(node.getURI() + "#port-" + RegistryVocabulary.encoded(name));
-                sink.take(node, RegistryVocabulary.NAMED_PORT, part);
-                sink.take(part, RegistryVocabulary.A, RegistryVocabulary.NAMED_PORT_CLASS);
-                sink.take(part, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
-                sink.take(part, RegistryVocabulary.PORT, RegistryVocabulary.integer(port));
+                sink.accept(node, RegistryVocabulary.NAMED_PORT, part);
+                sink.accept(part, RegistryVocabulary.A, RegistryVocabulary.NAMED_PORT_CLASS);
+                sink.accept(part, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
+                sink.accept(part, RegistryVocabulary.PORT, RegistryVocabulary.integer(port));
             });
             new TreeMap<>(instance.metadata()).forEach((key, value) -> {
                 Node part = RegistryVocabulary.iri(node.getURI() + "#metadata-" + RegistryVocabulary.encoded(key));
-                sink.take(node, RegistryVocabulary.METADATA, part);
-                sink.take(part, RegistryVocabulary.A, RegistryVocabulary.METADATUM);
-                sink.take(part, RegistryVocabulary.KEY, RegistryVocabulary.text(key));
-                sink.take(part, RegistryVocabulary.VALUE, RegistryVocabulary.text(value));
+                sink.accept(node, RegistryVocabulary.METADATA, part);
+                sink.accept(part, RegistryVocabulary.A, RegistryVocabulary.METADATUM);
+                sink.accept(part, RegistryVocabulary.KEY, RegistryVocabulary.text(key));
+                sink.accept(part, RegistryVocabulary.VALUE, RegistryVocabulary.text(value));
             });
         }
     }
@@ -146,9 +146,9 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.SERVICE_CLASS);
-            sink.take(node, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
+        public void emit(Sink sink) {
+            sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.SERVICE_CLASS);
+            sink.accept(node, RegistryVocabulary.NAME, RegistryVocabulary.text(name));
         }
     }
 
@@ -169,29 +169,29 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.TAG_CLASS);
-            sink.take(node, RegistryVocabulary.SPELLING, RegistryVocabulary.text(spelling));
+        public void emit(Sink sink) {
+            sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.TAG_CLASS);
+            sink.accept(node, RegistryVocabulary.SPELLING, RegistryVocabulary.text(spelling));
             Tag tag = Tag.parse(spelling);
             if (tag instanceof Iri iri) {
-                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.CONCEPT_TAG);
-                sink.take(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(iri.value()));
+                sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.CONCEPT_TAG);
+                sink.accept(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(iri.value()));
             } else if (tag instanceof Statement statement) {
-                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.STATEMENT_TAG);
-                sink.take(
+                sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.STATEMENT_TAG);
+                sink.accept(
                         node,
                         RegistryVocabulary.SUBJECT,
                         RegistryVocabulary.iri(statement.subject().value()));
-                sink.take(
+                sink.accept(
                         node,
                         RegistryVocabulary.PREDICATE,
                         RegistryVocabulary.iri(statement.predicate().value()));
-                sink.take(node, RegistryVocabulary.OBJECT, node(statement.object()));
+                sink.accept(node, RegistryVocabulary.OBJECT, node(statement.object()));
                 if (statement.predicate().equals(Statement.RDF_TYPE) && statement.object() instanceof Iri concept) {
-                    sink.take(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(concept.value()));
+                    sink.accept(node, RegistryVocabulary.CONCEPT, RegistryVocabulary.iri(concept.value()));
                 }
             } else if (tag instanceof ServiceName) {
-                sink.take(node, RegistryVocabulary.A, RegistryVocabulary.NAME_TAG);
+                sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.NAME_TAG);
             }
         }
 
@@ -232,24 +232,24 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.MEMBER_CLASS);
-            sink.take(node, RegistryVocabulary.ID, RegistryVocabulary.text(member.id()));
-            sink.take(
+        public void emit(Sink sink) {
+            sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.MEMBER_CLASS);
+            sink.accept(node, RegistryVocabulary.ID, RegistryVocabulary.text(member.id()));
+            sink.accept(
                     node,
                     RegistryVocabulary.HOST,
                     RegistryVocabulary.text(member.address().host().toString()));
-            sink.take(
+            sink.accept(
                     node,
                     RegistryVocabulary.PORT,
                     RegistryVocabulary.integer(member.address().port()));
-            sink.take(node, RegistryVocabulary.STATE, RegistryVocabulary.of(member.state()));
+            sink.accept(node, RegistryVocabulary.STATE, RegistryVocabulary.of(member.state()));
             member.ringShare()
-                    .ifPresent(share -> sink.take(
+                    .ifPresent(share -> sink.accept(
                             node,
                             RegistryVocabulary.SHARE,
                             RegistryVocabulary.typed(Double.toString(share), XSDDatatype.XSDdouble)));
-            tellPlace(node, member.locality(), sink);
+            emitLocality(node, member.locality(), sink);
         }
     }
 
@@ -268,11 +268,11 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            sink.take(node, RegistryVocabulary.A, RegistryVocabulary.ONTOLOGY_CLASS);
-            sink.take(node, RegistryVocabulary.TRIPLES, RegistryVocabulary.integer(info.triples()));
-            sink.take(node, RegistryVocabulary.CONTENT_HASH, RegistryVocabulary.text(info.contentHash()));
-            sink.take(node, RegistryVocabulary.VERSION, RegistryVocabulary.integer(info.version()));
+        public void emit(Sink sink) {
+            sink.accept(node, RegistryVocabulary.A, RegistryVocabulary.ONTOLOGY_CLASS);
+            sink.accept(node, RegistryVocabulary.TRIPLES, RegistryVocabulary.integer(info.triples()));
+            sink.accept(node, RegistryVocabulary.CONTENT_HASH, RegistryVocabulary.text(info.contentHash()));
+            sink.accept(node, RegistryVocabulary.VERSION, RegistryVocabulary.integer(info.version()));
         }
     }
 
@@ -296,21 +296,21 @@ sealed interface DescribedResource {
         }
 
         @Override
-        public void tell(Sink sink) {
-            sink.take(node(), RegistryVocabulary.A, RegistryVocabulary.REGISTRY_CLASS);
-            sink.take(node(), RegistryVocabulary.READ_AT, time(readAt));
-            sink.take(
+        public void emit(Sink sink) {
+            sink.accept(node(), RegistryVocabulary.A, RegistryVocabulary.REGISTRY_CLASS);
+            sink.accept(node(), RegistryVocabulary.READ_AT, time(readAt));
+            sink.accept(
                     node(),
                     RegistryVocabulary.DEGRADED,
                     RegistryVocabulary.typed(Boolean.toString(degraded), XSDDatatype.XSDboolean));
-            sink.take(node(), RegistryVocabulary.ONTOLOGY_VERSION, RegistryVocabulary.text(ontologyVersion));
+            sink.accept(node(), RegistryVocabulary.ONTOLOGY_VERSION, RegistryVocabulary.text(ontologyVersion));
         }
     }
 
-    private static void tellPlace(Node node, Locality place, Sink sink) {
-        place.node().ifPresent(name -> sink.take(node, RegistryVocabulary.NODE, RegistryVocabulary.text(name)));
-        place.zone().ifPresent(name -> sink.take(node, RegistryVocabulary.ZONE, RegistryVocabulary.text(name)));
-        place.region().ifPresent(name -> sink.take(node, RegistryVocabulary.REGION, RegistryVocabulary.text(name)));
+    private static void emitLocality(Node node, Locality place, Sink sink) {
+        place.node().ifPresent(name -> sink.accept(node, RegistryVocabulary.NODE, RegistryVocabulary.text(name)));
+        place.zone().ifPresent(name -> sink.accept(node, RegistryVocabulary.ZONE, RegistryVocabulary.text(name)));
+        place.region().ifPresent(name -> sink.accept(node, RegistryVocabulary.REGION, RegistryVocabulary.text(name)));
     }
 
     private static Node time(Instant time) {

@@ -29,13 +29,13 @@ final class InferredMatches {
     /** Maximum distinct patterns per query. */
     private static final int PATTERNS_MAX = 100;
 
-    private final SemanticService meaning;
+    private final SemanticService semantic;
     private final CallContext context;
-    private final Map<Node, Map<Node, List<Node>>> known = new HashMap<>();
+    private final Map<Node, Map<Node, List<Node>>> cache = new HashMap<>();
     private int patterns;
 
-    InferredMatches(SemanticService meaning, CallContext context) {
-        this.meaning = meaning;
+    InferredMatches(SemanticService semantic, CallContext context) {
+        this.semantic = semantic;
         this.context = context;
     }
 
@@ -47,14 +47,14 @@ final class InferredMatches {
                     "the object of <" + predicate.getURI()
                             + "> must be bound to a string: a concept, or a statement in N-Triples syntax"));
         }
-        Map<Node, List<Node>> ofMode = known.computeIfAbsent(predicate, mode -> new HashMap<>());
+        Map<Node, List<Node>> ofMode = cache.computeIfAbsent(predicate, mode -> new HashMap<>());
         List<Node> tags = ofMode.get(pattern);
         if (tags == null) {
             if (++patterns > PATTERNS_MAX) {
                 throw budget.fail(
                         new InvalidArgument("query", "uses more than " + PATTERNS_MAX + " distinct semantic patterns"));
             }
-            tags = ask(mode(predicate), pattern.getLiteralLexicalForm(), budget);
+            tags = lookUp(mode(predicate), pattern.getLiteralLexicalForm(), budget);
             ofMode.put(pattern, tags);
         }
         return tags;
@@ -67,13 +67,13 @@ final class InferredMatches {
         return predicate.equals(RegistryVocabulary.RELATES_TO) ? MatchMode.ANY : MatchMode.SPECIALISE;
     }
 
-    private List<Node> ask(MatchMode mode, String pattern, Budget budget) {
+    private List<Node> lookUp(MatchMode mode, String pattern, Budget budget) {
         try {
             MatchQuery query =
                     MatchQuery.of(TagPattern.parse(pattern)).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
             Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
-            return BlockingCalls.within(
-                            meaning.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left)
+            return BlockingCalls.await(
+                            semantic.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left)
                     .found()
                     .stream()
                     .map(found -> RegistryVocabulary.tag(found.match().tag()))

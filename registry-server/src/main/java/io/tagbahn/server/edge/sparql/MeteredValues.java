@@ -49,50 +49,50 @@ final class MeteredValues extends ExprTransformCopy {
 
     /** Apply after the optimizer, which would not recognize a metered function. */
     Op metered(Op operation) {
-        return Transformer.transform(new Keeping(), this, operation);
+        return Transformer.transform(new RetainingOps(), this, operation);
     }
 
     @Override
     public Expr transform(ExprFunction0 function) {
-        return new Made(super.transform(function), false);
+        return new Metered(super.transform(function), false);
     }
 
     @Override
     public Expr transform(ExprFunction1 function, Expr argument) {
         // Jena retains the labels passed to BNODE.
         boolean remembers = function.getFunctionSymbol().getSymbol().equalsIgnoreCase("bnode");
-        return new Made(super.transform(function, remembers ? kept(argument) : argument), false);
+        return new Metered(super.transform(function, remembers ? retained(argument) : argument), false);
     }
 
     @Override
     public Expr transform(ExprFunction2 function, Expr first, Expr second) {
-        return new Made(super.transform(function, first, second), false);
+        return new Metered(super.transform(function, first, second), false);
     }
 
     @Override
     public Expr transform(ExprFunction3 function, Expr first, Expr second, Expr third) {
-        return new Made(super.transform(function, first, second, third), false);
+        return new Metered(super.transform(function, first, second, third), false);
     }
 
     @Override
     public Expr transform(ExprFunctionN function, ExprList arguments) {
-        return new Made(super.transform(function, arguments), false);
+        return new Metered(super.transform(function, arguments), false);
     }
 
     /** Variables and constants are not charged, because their values are already in memory. */
-    private Expr kept(Expr expression) {
-        return expression instanceof Made made && !BoundedFunctions.charges(made.getArg())
-                ? new Made(made.getArg(), true)
+    private Expr retained(Expr expression) {
+        return expression instanceof Metered meteredExpr && !BoundedFunctions.charges(meteredExpr.getArg())
+                ? new Metered(meteredExpr.getArg(), true)
                 : expression;
     }
 
-    private VarExprList kept(VarExprList expressions) {
+    private VarExprList retained(VarExprList expressions) {
         VarExprList all = new VarExprList(expressions);
-        expressions.forEachExpr((variable, expression) -> all.update(variable, kept(expression)));
+        expressions.forEachExpr((variable, expression) -> all.update(variable, retained(expression)));
         return all;
     }
 
-    private Aggregator kept(Aggregator aggregator) {
+    private Aggregator retained(Aggregator aggregator) {
         if (aggregator.getExprList() == null) {
             return aggregator;
         }
@@ -101,7 +101,7 @@ final class MeteredValues extends ExprTransformCopy {
                 aggregator.getName().equals("SUM") || aggregator.getName().equals("AVG");
         ExprList arguments = new ExprList();
         for (Expr argument : aggregator.getExprList()) {
-            arguments.add(sums && !argument.isFunction() ? new Made(argument, true) : kept(argument));
+            arguments.add(sums && !argument.isFunction() ? new Metered(argument, true) : retained(argument));
         }
         return aggregator.copy(arguments);
     }
@@ -127,20 +127,20 @@ final class MeteredValues extends ExprTransformCopy {
     }
 
     /** Handles the operations that retain values. */
-    private final class Keeping extends TransformCopy {
+    private final class RetainingOps extends TransformCopy {
 
         @Override
         public Op transform(OpExtend extend, Op rows) {
-            return OpExtend.create(rows, kept(extend.getVarExprList()));
+            return OpExtend.create(rows, retained(extend.getVarExprList()));
         }
 
         @Override
         public Op transform(OpGroup group, Op rows) {
             List<ExprAggregator> aggregated = new ArrayList<>();
             for (ExprAggregator each : group.getAggregators()) {
-                aggregated.add(new ExprAggregator(each.getVar(), kept(each.getAggregator())));
+                aggregated.add(new ExprAggregator(each.getVar(), retained(each.getAggregator())));
             }
-            return new OpGroup(rows, kept(group.getGroupVars()), aggregated);
+            return new OpGroup(rows, retained(group.getGroupVars()), aggregated);
         }
 
         // Jena's walker skips the sort conditions of a top-N operation.
@@ -156,12 +156,12 @@ final class MeteredValues extends ExprTransformCopy {
     }
 
     /** Meters the result of a function. */
-    private final class Made extends ExprFunction1 {
-        private final boolean stays;
+    private final class Metered extends ExprFunction1 {
+        private final boolean isRetained;
 
-        Made(Expr function, boolean stays) {
-            super(function, stays ? "kept" : "made");
-            this.stays = stays;
+        Metered(Expr function, boolean isRetained) {
+            super(function, isRetained ? "kept" : "made");
+            this.isRetained = isRetained;
         }
 
         @Override
@@ -169,7 +169,7 @@ final class MeteredValues extends ExprTransformCopy {
             if (getArg() instanceof E_StrContains
                     || getArg() instanceof E_StrBefore
                     || getArg() instanceof E_StrAfter) {
-                budget.look(); // a substring search is O(n * m) in the worst case
+                budget.checkDeadline(); // a substring search is O(n * m) in the worst case
             }
             long before = argumentChars;
             NodeValue value;
@@ -188,20 +188,20 @@ final class MeteredValues extends ExprTransformCopy {
             budget.step();
             long length = length(value);
             if (value.isNumber()) {
-                budget.fits(length); // quotients can grow like products
+                budget.checkLength(length); // quotients can grow like products
             }
-            if (stays) {
-                budget.keep(length);
+            if (isRetained) {
+                budget.retainChars(length);
             } else if (depth > 0) {
                 argumentChars += length;
-                budget.room(argumentChars);
+                budget.checkTotal(argumentChars);
             }
             return value;
         }
 
         @Override
         public Expr copy(Expr function) {
-            return new Made(function, stays);
+            return new Metered(function, isRetained);
         }
     }
 }

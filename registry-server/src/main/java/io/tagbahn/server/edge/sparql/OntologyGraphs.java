@@ -26,15 +26,15 @@ final class OntologyGraphs {
 
     private final OntologyService ontologies;
     private final OntologyParser parser = new OntologyParser();
-    private final SparqlTerms terms;
+    private final SparqlTerms config;
     /** In access order, least recently used first. */
     private final Map<Iri, Parsed> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Parsed(String contentHash, Graph graph) {}
 
-    OntologyGraphs(OntologyService ontologies, SparqlTerms terms) {
+    OntologyGraphs(OntologyService ontologies, SparqlTerms config) {
         this.ontologies = ontologies;
-        this.terms = terms;
+        this.config = config;
     }
 
     /** Returns a lazily loaded graph of a document for one query. */
@@ -56,34 +56,34 @@ final class OntologyGraphs {
         @Override
         protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
             budget.step();
-            Graph said;
+            Graph loaded;
             try {
-                said = said(info, context, budget);
+                loaded = load(info, context, budget);
             } catch (RegistryException e) {
                 throw budget.fail(e);
             }
-            return said.find(pattern).mapWith(triple -> {
+            return loaded.find(pattern).mapWith(triple -> {
                 budget.step();
                 return triple;
             });
         }
     }
 
-    private synchronized Graph said(OntologyInfo info, CallContext context, Budget budget) {
+    private synchronized Graph load(OntologyInfo info, CallContext context, Budget budget) {
         Parsed known = parsed.get(info.iri());
         if (known != null && known.contentHash().equals(info.contentHash())) {
             return known.graph();
         }
-        if (info.triples() > terms.ontologyTriples()) {
+        if (info.triples() > config.ontologyTriples()) {
             throw new InvalidArgument(
                     "query",
                     "reads " + info.iri() + ", which has " + info.triples() + " triples; the limit for SPARQL is "
-                            + terms.ontologyTriples() + " (sparql.ontology-triples)");
+                            + config.ontologyTriples() + " (sparql.ontology-triples)");
         }
         Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
         OntologyDocument document;
         try {
-            document = BlockingCalls.within(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
+            document = BlockingCalls.await(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
                     .document();
         } catch (NotFound e) {
             return GraphFactory.createDefaultGraph(); // removed after the snapshot was taken
@@ -91,17 +91,17 @@ final class OntologyGraphs {
         Graph graph = parser.parse(info.iri(), RdfFormat.ofMediaType(document.mediaType()), document.document())
                 .graph();
         parsed.put(info.iri(), new Parsed(document.info().contentHash(), graph));
-        forgetOldest();
+        evict();
         return graph;
     }
 
-    private void forgetOldest() {
+    private void evict() {
         long triples = 0;
         for (Parsed each : parsed.values()) {
             triples += each.graph().size();
         }
         Iterator<Parsed> oldest = parsed.values().iterator();
-        while (triples > terms.ontologyTriples() && parsed.size() > 1 && oldest.hasNext()) {
+        while (triples > config.ontologyTriples() && parsed.size() > 1 && oldest.hasNext()) {
             triples -= oldest.next().graph().size();
             oldest.remove();
         }

@@ -80,8 +80,8 @@ final class Patterns {
         long product = 1;
         Matcher counted = COUNTED.matcher(pattern);
         while (counted.find()) {
-            String most = counted.group(2) == null || counted.group(2).isEmpty() ? counted.group(1) : counted.group(2);
-            long count = most.length() > 9 ? Long.MAX_VALUE : Long.parseLong(most);
+            String max = counted.group(2) == null || counted.group(2).isEmpty() ? counted.group(1) : counted.group(2);
+            long count = max.length() > 9 ? Long.MAX_VALUE : Long.parseLong(max);
             product = count > REPETITIONS_MAX ? count : product * Math.max(1, count);
             if (product > REPETITIONS_MAX) {
                 throw new ExprEvalException(

@@ -43,41 +43,41 @@ final class QueryRun {
 
     private final SparqlRequest request;
     private final Query query;
-    private final ResultFormat form;
-    private final RegistrySnapshot copy;
+    private final ResultFormat format;
+    private final RegistrySnapshot snapshot;
     private final DatasetGraph dataset;
-    private final SparqlTerms terms;
+    private final SparqlTerms config;
     private final Budget budget;
 
     /**
-     * @param copy the source of the default graph
-     * @param meant resolves the inference predicates
+     * @param snapshot the source of the default graph
+     * @param inferred resolves the inference predicates
      */
     QueryRun(
             SparqlRequest request,
             Query query,
-            ResultFormat form,
-            RegistrySnapshot copy,
-            InferredMatches meant,
+            ResultFormat format,
+            RegistrySnapshot snapshot,
+            InferredMatches inferred,
             OntologyGraphs ontologies,
             CallContext context,
-            SparqlTerms terms,
+            SparqlTerms config,
             Budget budget) {
         this.request = request;
         this.query = query;
-        this.form = form;
-        this.copy = copy;
-        this.terms = terms;
+        this.format = format;
+        this.snapshot = snapshot;
+        this.config = config;
         this.budget = budget;
-        DatasetGraph all = new DatasetGraphMapLink(new RegistryGraph(copy, meant, budget));
-        for (OntologyInfo info : copy.ontologies()) {
+        DatasetGraph all = new DatasetGraphMapLink(new RegistryGraph(snapshot, inferred, budget));
+        for (OntologyInfo info : snapshot.ontologies()) {
             all.addGraph(RegistryVocabulary.iri(info.iri().value()), ontologies.graph(info, context, budget));
         }
-        this.dataset = chosen(all);
+        this.dataset = selectGraphs(all);
     }
 
     /** Selects the graphs named by the request, otherwise those named by the query, otherwise all graphs. */
-    private DatasetGraph chosen(DatasetGraph all) {
+    private DatasetGraph selectGraphs(DatasetGraph all) {
         boolean byRequest =
                 !request.defaultGraphs().isEmpty() || !request.namedGraphs().isEmpty();
         Set<Node> defaults = known(byRequest ? request.defaultGraphs() : query.getGraphURIs());
@@ -91,7 +91,7 @@ final class QueryRun {
 
     private Set<Node> known(List<String> graphs) {
         Set<String> names = new HashSet<>();
-        copy.ontologies().forEach(info -> names.add(info.iri().value()));
+        snapshot.ontologies().forEach(info -> names.add(info.iri().value()));
         names.add(Quad.defaultGraphIRI.getURI());
         names.add(Quad.unionGraph.getURI());
         Set<Node> known = new LinkedHashSet<>();
@@ -106,22 +106,22 @@ final class QueryRun {
         return known;
     }
 
-    WebResponse answer(Map<String, String> headers) {
-        BoundedBytes out = new BoundedBytes(budget, terms.answerBytes());
+    WebResponse execute(Map<String, String> headers) {
+        BoundedBytes out = new BoundedBytes(budget, config.answerBytes());
         if (query.isAskType()) {
             try (QueryExec execution = execution(query)) {
-                ResultsWriter.create().lang(form.table()).write(out, execution.ask());
+                ResultsWriter.create().lang(format.table()).write(out, execution.ask());
             }
         } else if (query.isSelectType()) {
             try (QueryExec execution = execution(query)) {
-                ResultsWriter.create().lang(form.table()).write(out, limited(execution.select()));
+                ResultsWriter.create().lang(format.table()).write(out, limited(execution.select()));
             }
         } else {
             Graph graph = query.isConstructType() ? constructed() : described();
             graph.getPrefixMapping().setNsPrefixes(query.getPrefixMapping());
-            RDFWriter.source(graph).format(form.graph()).output(out);
+            RDFWriter.source(graph).format(format.graph()).output(out);
         }
-        return new WebResponse(200, form.contentType(), out.buffer(), headers);
+        return new WebResponse(200, format.contentType(), out.buffer(), headers);
     }
 
     private QueryExec execution(Query executed) {
@@ -164,7 +164,7 @@ final class QueryRun {
 
     /** Evaluates DESCRIBE: the default graph's triples about each resource that the query names or finds. */
     private Graph described() {
-        Set<Node> things = new LinkedHashSet<>(query.getResultURIs());
+        Set<Node> resources = new LinkedHashSet<>(query.getResultURIs());
         if (query.getQueryPattern() != null) {
             Query select = QueryFactory.create(query);
             select.setQuerySelectType();
@@ -174,9 +174,9 @@ final class QueryRun {
                 while (rows.hasNext()) {
                     Binding row = rows.next();
                     for (Var variable : variables) {
-                        Node thing = row.get(variable);
-                        if (thing != null && things.add(thing)) {
-                            budget.hold();
+                        Node resource = row.get(variable);
+                        if (resource != null && resources.add(resource)) {
+                            budget.retainRow();
                         }
                     }
                 }
@@ -184,24 +184,24 @@ final class QueryRun {
         }
         Graph graph = GraphFactory.createDefaultGraph();
         int[] count = new int[1];
-        for (Node thing : things) {
-            Iterator<Triple> said = thing.isLiteral()
+        for (Node resource : resources) {
+            Iterator<Triple> description = resource.isLiteral()
                     ? List.<Triple>of().iterator()
-                    : dataset.getDefaultGraph().find(thing, Node.ANY, Node.ANY);
-            while (said.hasNext()) {
+                    : dataset.getDefaultGraph().find(resource, Node.ANY, Node.ANY);
+            while (description.hasNext()) {
                 budget.step();
                 checkRows(++count[0]);
-                graph.add(said.next());
+                graph.add(description.next());
             }
         }
         return graph;
     }
 
     private void checkRows(int count) {
-        if (count > terms.rows()) {
+        if (count > config.rows()) {
             throw budget.fail(new InvalidArgument(
                     "query",
-                    "result exceeds " + terms.rows() + " rows; narrow the query or page with LIMIT and OFFSET"));
+                    "result exceeds " + config.rows() + " rows; narrow the query or page with LIMIT and OFFSET"));
         }
     }
 

@@ -16,13 +16,13 @@ import org.apache.jena.util.iterator.WrappedIterator;
 /** Presents a registry snapshot as an RDF graph for one query. */
 final class RegistryGraph extends GraphBase {
 
-    private final RegistrySnapshot copy;
-    private final InferredMatches meant;
+    private final RegistrySnapshot snapshot;
+    private final InferredMatches inferred;
     private final Budget budget;
 
-    RegistryGraph(RegistrySnapshot copy, InferredMatches meant, Budget budget) {
-        this.copy = copy;
-        this.meant = meant;
+    RegistryGraph(RegistrySnapshot snapshot, InferredMatches inferred, Budget budget) {
+        this.snapshot = snapshot;
+        this.inferred = inferred;
         this.budget = budget;
     }
 
@@ -33,29 +33,29 @@ final class RegistryGraph extends GraphBase {
         Node predicate = pattern.getMatchPredicate();
         Node object = pattern.getMatchObject();
         if (predicate != null && InferredMatches.PREDICATES.contains(predicate)) {
-            return iterator(meant(subject, predicate, object));
+            return iterator(inferred(subject, predicate, object));
         }
         if (predicate != null && predicate.equals(RegistryVocabulary.ANSWERS_FOR)) {
             return iterator(answering(subject, object));
         }
         if (subject != null) {
-            List<Triple> told = new ArrayList<>();
-            copy.telling(subject, budget).ifPresent(thing -> tell(thing, pattern, told));
-            return iterator(told);
+            List<Triple> generated = new ArrayList<>();
+            snapshot.resourceOf(subject, budget).ifPresent(resource -> collect(resource, pattern, generated));
+            return iterator(generated);
         }
         if (predicate != null && RegistrySnapshot.isIndexed(predicate)) {
             return object == null
                     ? new Indexed(predicate)
-                    : iterator(found(copy.subjects(predicate, object, budget), predicate, object));
+                    : iterator(found(snapshot.subjects(predicate, object, budget), predicate, object));
         }
         if (predicate != null && object != null) {
             if (predicate.equals(RegistryVocabulary.METADATA) || predicate.equals(RegistryVocabulary.NAMED_PORT)) {
-                List<Triple> told = new ArrayList<>();
-                copy.telling(object, budget).ifPresent(thing -> tell(thing, pattern, told));
-                return iterator(told);
+                List<Triple> generated = new ArrayList<>();
+                snapshot.resourceOf(object, budget).ifPresent(resource -> collect(resource, pattern, generated));
+                return iterator(generated);
             }
         }
-        return new Told(pattern);
+        return new FullScan(pattern);
     }
 
     private ExtendedIterator<Triple> iterator(List<Triple> triples) {
@@ -65,19 +65,19 @@ final class RegistryGraph extends GraphBase {
         });
     }
 
-    private void tell(DescribedResource thing, Triple pattern, List<Triple> into) {
-        thing.tell((subject, predicate, object) -> {
+    private void collect(DescribedResource resource, Triple pattern, List<Triple> into) {
+        resource.emit((subject, predicate, object) -> {
             budget.step();
-            if (isLike(pattern.getMatchSubject(), subject)
-                    && isLike(pattern.getMatchPredicate(), predicate)
-                    && isLike(pattern.getMatchObject(), object)) {
+            if (matches(pattern.getMatchSubject(), subject)
+                    && matches(pattern.getMatchPredicate(), predicate)
+                    && matches(pattern.getMatchObject(), object)) {
                 into.add(Triple.create(subject, predicate, object));
             }
         });
     }
 
-    private static boolean isLike(Node wanted, Node told) {
-        return wanted == null || wanted.sameTermAs(told) || wanted.sameValueAs(told);
+    private static boolean matches(Node wanted, Node generated) {
+        return wanted == null || wanted.sameTermAs(generated) || wanted.sameValueAs(generated);
     }
 
     private static List<Triple> found(List<Node> subjects, Node predicate, Node object) {
@@ -88,9 +88,9 @@ final class RegistryGraph extends GraphBase {
         return triples;
     }
 
-    private List<Triple> meant(Node subject, Node predicate, Node object) {
+    private List<Triple> inferred(Node subject, Node predicate, Node object) {
         List<Triple> triples = new ArrayList<>();
-        for (Node tag : meant.tags(predicate, object, budget)) {
+        for (Node tag : inferred.tags(predicate, object, budget)) {
             if (subject == null || subject.equals(tag)) {
                 triples.add(Triple.create(tag, predicate, object));
             }
@@ -100,13 +100,13 @@ final class RegistryGraph extends GraphBase {
 
     private List<Triple> answering(Node subject, Node object) {
         if (subject == null && object != null) {
-            return found(copy.tagTermsAnswering(object, budget), RegistryVocabulary.ANSWERS_FOR, object);
+            return found(snapshot.tagTermsAnswering(object, budget), RegistryVocabulary.ANSWERS_FOR, object);
         }
         List<Triple> triples = new ArrayList<>();
-        Iterable<Node> terms = subject == null ? copy.tagTerms(budget) : List.of(subject);
+        Iterable<Node> terms = subject == null ? snapshot.tagTerms(budget) : List.of(subject);
         for (Node term : terms) {
-            for (Node answered : copy.answeredBy(term)) {
-                budget.hold();
+            for (Node answered : snapshot.answeredBy(term)) {
+                budget.retainRow();
                 if (object == null || object.equals(answered)) {
                     triples.add(Triple.create(term, RegistryVocabulary.ANSWERS_FOR, answered));
                 }
@@ -124,7 +124,7 @@ final class RegistryGraph extends GraphBase {
 
         Indexed(Node predicate) {
             this.predicate = predicate;
-            this.entries = copy.index(predicate, budget).entrySet().iterator();
+            this.entries = snapshot.index(predicate, budget).entrySet().iterator();
         }
 
         @Override
@@ -148,30 +148,30 @@ final class RegistryGraph extends GraphBase {
     }
 
     /** Scans the triples of all resources. */
-    private final class Told extends NiceIterator<Triple> {
+    private final class FullScan extends NiceIterator<Triple> {
         private final Triple pattern;
-        private final Iterator<DescribedResource> things;
-        private List<Triple> told = List.of();
+        private final Iterator<DescribedResource> resources;
+        private List<Triple> generated = List.of();
         private int next;
 
-        Told(Triple pattern) {
+        FullScan(Triple pattern) {
             this.pattern = pattern;
-            this.things = copy.all(budget).iterator();
+            this.resources = snapshot.all(budget).iterator();
         }
 
         @Override
         public boolean hasNext() {
             Node predicate = pattern.getMatchPredicate();
-            while (next == told.size() && things.hasNext()) {
+            while (next == generated.size() && resources.hasNext()) {
                 budget.step();
-                DescribedResource thing = things.next();
-                if (predicate == null || thing.has(predicate)) {
-                    told = new ArrayList<>();
+                DescribedResource resource = resources.next();
+                if (predicate == null || resource.has(predicate)) {
+                    generated = new ArrayList<>();
                     next = 0;
-                    tell(thing, pattern, told);
+                    collect(resource, pattern, generated);
                 }
             }
-            return next < told.size();
+            return next < generated.size();
         }
 
         @Override
@@ -179,7 +179,7 @@ final class RegistryGraph extends GraphBase {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            return told.get(next++);
+            return generated.get(next++);
         }
     }
 }

@@ -39,43 +39,43 @@ final class RegistryReader {
     private static final Duration PAGE_TIME_MAX = Duration.ofSeconds(2);
 
     private final Services services;
-    private final SparqlTerms terms;
+    private final SparqlTerms config;
     private final LongSupplier ticker;
     private final InstantSource clock;
     private SoftReference<RegistrySnapshot> last = new SoftReference<>(null);
-    private long lastWords;
+    private long lastOverrideCount;
 
-    RegistryReader(Services services, SparqlTerms terms, LongSupplier ticker, InstantSource clock) {
+    RegistryReader(Services services, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
         this.services = services;
-        this.terms = terms;
+        this.config = config;
         this.ticker = ticker;
         this.clock = clock;
     }
 
     /** Returns a sufficiently fresh snapshot. One thread refreshes it while the others wait. */
-    synchronized RegistrySnapshot copy(CallContext context, Budget budget) {
-        RegistrySnapshot known = last.get();
+    synchronized RegistrySnapshot snapshot(CallContext context, Budget budget) {
+        RegistrySnapshot cached = last.get();
         long now = ticker.getAsLong();
-        long words = services.registry().statusOverrideCount();
-        if (known != null
-                && words == lastWords
-                && !terms.copyAge().isZero()
-                && known.ageNanos(now) <= Math.max(terms.copyAge().toNanos(), READING_SHARE * known.tookNanos())) {
-            return known;
+        long overrideCount = services.registry().statusOverrideCount();
+        if (cached != null
+                && overrideCount == lastOverrideCount
+                && !config.copyAge().isZero()
+                && cached.ageNanos(now) <= Math.max(config.copyAge().toNanos(), READING_SHARE * cached.tookNanos())) {
+            return cached;
         }
         RegistrySnapshot fresh = read(context, budget);
         last = new SoftReference<>(fresh);
-        lastWords = words;
+        lastOverrideCount = overrideCount;
         return fresh;
     }
 
     private RegistrySnapshot read(CallContext context, Budget budget) {
         long began = ticker.getAsLong();
         Instant readAt = clock.instant();
-        List<Member> members = BlockingCalls.within(services.registry().members(within(context, budget)), left(budget));
+        List<Member> members = BlockingCalls.await(services.registry().members(within(context, budget)), left(budget));
         List<OntologyInfo> ontologies =
-                BlockingCalls.within(services.ontologies().list(within(context, budget)), left(budget));
-        Closure closure = BlockingCalls.within(services.semantic().closure(within(context, budget)), left(budget));
+                BlockingCalls.await(services.ontologies().list(within(context, budget)), left(budget));
+        Closure closure = BlockingCalls.await(services.semantic().closure(within(context, budget)), left(budget));
         Map<String, String> tags = new HashMap<>();
         List<RegistrationView> registrations = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
@@ -83,30 +83,30 @@ final class RegistryReader {
         long bytes = 0;
         do {
             budget.step();
-            RegistrationsPage page = BlockingCalls.within(
+            RegistrationsPage page = BlockingCalls.await(
                     services.registrations().registrations(cursor, OptionalInt.of(PAGE), within(context, budget)),
                     left(budget));
-            for (RegistrationView registered : page.registrations()) {
-                List<String> shared = new ArrayList<>(registered.tags().size());
-                bytes += 2L * InstanceView.encodedBytesMax(registered.instance());
-                for (String tag : registered.tags()) {
-                    String known = tags.putIfAbsent(tag, tag);
-                    bytes += TAG_REFERENCE_BYTES + (known == null ? TAG_BYTES + 2L * tag.length() : 0);
-                    shared.add(known == null ? tag : known);
+            for (RegistrationView registration : page.registrations()) {
+                List<String> shared = new ArrayList<>(registration.tags().size());
+                bytes += 2L * InstanceView.encodedBytesMax(registration.instance());
+                for (String tag : registration.tags()) {
+                    String cached = tags.putIfAbsent(tag, tag);
+                    bytes += TAG_REFERENCE_BYTES + (cached == null ? TAG_BYTES + 2L * tag.length() : 0);
+                    shared.add(cached == null ? tag : cached);
                 }
-                registrations.add(registered.withTags(shared));
+                registrations.add(registration.withTags(shared));
             }
-            if (bytes > terms.copyBytes()) {
+            if (bytes > config.copyBytes()) {
                 throw new InvalidArgument(
                         "query",
-                        "registry snapshot exceeds this node's SPARQL limit of " + terms.copyBytes()
+                        "registry snapshot exceeds this node's SPARQL limit of " + config.copyBytes()
                                 + " bytes (sparql.copy-bytes)");
             }
             degraded |= page.degraded();
             cursor = page.nextCursor();
         } while (cursor.isPresent());
         return new RegistrySnapshot(
-                new RegistrySnapshot.Read(registrations, members, ontologies, closure, readAt, degraded),
+                new RegistrySnapshot.Contents(registrations, members, ontologies, closure, readAt, degraded),
                 began,
                 ticker.getAsLong() - began);
     }

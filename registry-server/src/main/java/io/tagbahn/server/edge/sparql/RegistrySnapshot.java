@@ -44,7 +44,7 @@ final class RegistrySnapshot {
             RegistryVocabulary.PREDICATE,
             RegistryVocabulary.OBJECT);
 
-    private final Read read;
+    private final Contents contents;
     private final long readNanos;
     private final long tookNanos;
     private final Map<Node, Map<Node, List<Node>>> indexes = new HashMap<>();
@@ -59,7 +59,7 @@ final class RegistrySnapshot {
      * @param readAt when reading started
      * @param degraded whether data may be missing
      */
-    record Read(
+    record Contents(
             List<RegistrationView> registrations,
             List<Member> members,
             List<OntologyInfo> ontologies,
@@ -71,8 +71,8 @@ final class RegistrySnapshot {
      * @param readNanos when reading started
      * @param tookNanos how long reading took
      */
-    RegistrySnapshot(Read read, long readNanos, long tookNanos) {
-        this.read = read;
+    RegistrySnapshot(Contents contents, long readNanos, long tookNanos) {
+        this.contents = contents;
         this.readNanos = readNanos;
         this.tookNanos = tookNanos;
     }
@@ -86,32 +86,34 @@ final class RegistrySnapshot {
     }
 
     boolean isDegraded() {
-        return read.degraded();
+        return contents.degraded();
     }
 
     List<OntologyInfo> ontologies() {
-        return read.ontologies();
+        return contents.ontologies();
     }
 
-    private synchronized Map<Node, DescribedResource> things(Budget budget) {
+    private synchronized Map<Node, DescribedResource> resources(Budget budget) {
         if (!isPrepared) {
             byNode.clear();
             add(new DescribedResource.OfRegistry(
-                    read.readAt(), read.degraded(), read.closure().version()));
-            read.members()
+                    contents.readAt(), contents.degraded(), contents.closure().version()));
+            contents.members()
                     .forEach(member ->
                             add(new DescribedResource.OfMember(RegistryVocabulary.member(member.id()), member)));
-            read.ontologies()
+            contents.ontologies()
                     .forEach(info -> add(new DescribedResource.OfOntology(
                             RegistryVocabulary.iri(info.iri().value()), info)));
             Set<String> services = new TreeSet<>();
             Set<String> tags = new LinkedHashSet<>();
-            for (RegistrationView registered : read.registrations()) {
+            for (RegistrationView registration : contents.registrations()) {
                 budget.step();
-                services.add(registered.instance().serviceName().value());
-                tags.addAll(registered.tags());
+                services.add(registration.instance().serviceName().value());
+                tags.addAll(registration.tags());
                 add(new DescribedResource.OfInstance(
-                        RegistryVocabulary.instance(registered.instance().id().value()), registered, read.readAt()));
+                        RegistryVocabulary.instance(registration.instance().id().value()),
+                        registration,
+                        contents.readAt()));
             }
             for (String name : services) {
                 add(new DescribedResource.OfService(RegistryVocabulary.service(name), name));
@@ -125,31 +127,31 @@ final class RegistrySnapshot {
         return byNode;
     }
 
-    private void add(DescribedResource thing) {
-        byNode.put(thing.node(), thing);
+    private void add(DescribedResource resource) {
+        byNode.put(resource.node(), resource);
     }
 
     /** Returns all resources. */
     Iterable<DescribedResource> all(Budget budget) {
-        return things(budget).values();
+        return resources(budget).values();
     }
 
     /**
      * Returns the resource that generates a subject's triples: the subject itself, or the instance that it is part of.
      */
-    Optional<DescribedResource> telling(Node subject, Budget budget) {
+    Optional<DescribedResource> resourceOf(Node subject, Budget budget) {
         if (!subject.isURI()) {
             return Optional.empty();
         }
-        Map<Node, DescribedResource> things = things(budget);
-        DescribedResource thing = things.get(subject);
-        if (thing == null) {
+        Map<Node, DescribedResource> resources = resources(budget);
+        DescribedResource resource = resources.get(subject);
+        if (resource == null) {
             int part = subject.getURI().indexOf('#');
-            thing = part > 0
-                    ? things.get(RegistryVocabulary.iri(subject.getURI().substring(0, part)))
+            resource = part > 0
+                    ? resources.get(RegistryVocabulary.iri(subject.getURI().substring(0, part)))
                     : null;
         }
-        return Optional.ofNullable(thing);
+        return Optional.ofNullable(resource);
     }
 
     static boolean isIndexed(Node predicate) {
@@ -168,10 +170,10 @@ final class RegistrySnapshot {
             return known;
         }
         Map<Node, List<Node>> index = new HashMap<>();
-        for (DescribedResource thing : things(budget).values()) {
-            if (thing.has(predicate)) {
+        for (DescribedResource resource : resources(budget).values()) {
+            if (resource.has(predicate)) {
                 budget.step();
-                thing.tell((subject, property, object) -> {
+                resource.emit((subject, property, object) -> {
                     if (property.equals(predicate)) {
                         index.computeIfAbsent(object, value -> new ArrayList<>(1))
                                 .add(subject);
@@ -195,7 +197,7 @@ final class RegistrySnapshot {
             return List.of(term); // no tag can contain an invalid IRI
         }
         List<Node> answered = new ArrayList<>();
-        for (String above : read.closure().termsAnsweredInPlace(iri)) {
+        for (String above : contents.closure().termsAnsweredInPlace(iri)) {
             answered.add(RegistryVocabulary.iri(above.substring(1, above.length() - 1)));
         }
         return answered;

@@ -22,12 +22,12 @@ enum ResultFormat {
     private final boolean ofGraphs;
 
     @SuppressWarnings("ImmutableEnumChecker") // always created by List.of
-    private final List<String> otherNames;
+    private final List<String> aliases;
 
-    ResultFormat(String contentType, boolean ofGraphs, List<String> otherNames) {
+    ResultFormat(String contentType, boolean ofGraphs, List<String> aliases) {
         this.contentType = contentType;
         this.ofGraphs = ofGraphs;
-        this.otherNames = otherNames;
+        this.aliases = aliases;
     }
 
     String contentType() {
@@ -59,12 +59,12 @@ enum ResultFormat {
      */
     static Optional<ResultFormat> of(String accept, boolean graph) {
         ResultFormat best = null;
-        double most = 0;
-        for (ResultFormat form : values()) {
-            double quality = form.ofGraphs == graph ? form.quality(accept) : 0;
-            if (quality > most) {
-                most = quality;
-                best = form;
+        double bestQuality = 0;
+        for (ResultFormat format : values()) {
+            double quality = format.ofGraphs == graph ? format.quality(accept) : 0;
+            if (quality > bestQuality) {
+                bestQuality = quality;
+                best = format;
             }
         }
         return Optional.ofNullable(best);
@@ -75,7 +75,7 @@ enum ResultFormat {
         int closest = 0;
         for (String range : accept.split(",", -1)) {
             String[] parts = range.split(";", -1);
-            int close = closeness(parts[0].strip().toLowerCase(Locale.ROOT));
+            int close = specificity(parts[0].strip().toLowerCase(Locale.ROOT));
             if (close > closest) {
                 closest = close;
                 quality = quality(parts);
@@ -96,12 +96,12 @@ enum ResultFormat {
     }
 
     /** Returns how specifically a media range matches this format, or 0 if it does not match. */
-    private int closeness(String range) {
+    private int specificity(String range) {
         int end = contentType.indexOf(';');
         String name = end < 0 ? contentType : contentType.substring(0, end);
         if (range.equals(name)) {
             return 4;
-        } else if (otherNames.contains(range)) {
+        } else if (aliases.contains(range)) {
             return 3;
         } else if (range.endsWith("/*") && name.startsWith(range.substring(0, range.length() - 1))) {
             return 2;

@@ -30,11 +30,11 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
     private static final String UPDATE = "application/sparql-update";
 
     /** Signals an unsupported HTTP method or content type, with the status to respond with. */
-    static final class Unsuited extends Exception {
+    static final class Unsupported extends Exception {
         private static final long serialVersionUID = 1;
         private final int status;
 
-        Unsuited(int status, String message) {
+        Unsupported(int status, String message) {
             super(message, null, false, false);
             this.status = status;
         }
@@ -50,7 +50,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
      * @param queryBytesMax maximum size of the query text
      * @throws InvalidArgument with field {@code query}
      */
-    static SparqlRequest of(WebRequest request, int queryBytesMax) throws Unsuited {
+    static SparqlRequest of(WebRequest request, int queryBytesMax) throws Unsupported {
         Map<String, List<String>> parameters = parameters(request);
         if (parameters.containsKey("update")) {
             throw new InvalidArgument(
@@ -73,12 +73,12 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
                 request.header("accept").orElse("*/*"));
     }
 
-    private static Map<String, List<String>> parameters(WebRequest request) throws Unsuited {
+    private static Map<String, List<String>> parameters(WebRequest request) throws Unsupported {
         if (request.method().equals("GET") || request.method().equals("HEAD")) {
             return request.parameters();
         }
         if (!request.method().equals("POST")) {
-            throw new Unsuited(405, "method not allowed; use GET or POST");
+            throw new Unsupported(405, "method not allowed; use GET or POST");
         }
         String type = request.header("content-type").orElse("");
         int end = type.indexOf(';');
@@ -96,7 +96,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
             }
             case UPDATE -> throw new InvalidArgument("update", "SPARQL is read-only");
             default ->
-                throw new Unsuited(415, "content type must be " + FORM + " or " + QUERY + ", got '" + bare + "'");
+                throw new Unsupported(415, "content type must be " + FORM + " or " + QUERY + ", got '" + bare + "'");
         }
         return all;
     }

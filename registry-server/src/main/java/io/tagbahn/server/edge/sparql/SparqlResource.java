@@ -56,26 +56,26 @@ public final class SparqlResource implements WebResource, AutoCloseable {
     static final String DEGRADED_HEADER = "tagbahn-degraded";
 
     private final RegistryReader reader;
-    private final SemanticService meaning;
+    private final SemanticService semantic;
     private final OntologyGraphs ontologies;
-    private final SparqlTerms terms;
+    private final SparqlTerms config;
 
     private final LongSupplier ticker;
     private final ThreadPoolExecutor threads;
 
-    public SparqlResource(Services services, SparqlTerms terms, LongSupplier ticker, InstantSource clock) {
-        this.meaning = services.semantic();
-        this.terms = terms;
+    public SparqlResource(Services services, SparqlTerms config, LongSupplier ticker, InstantSource clock) {
+        this.semantic = services.semantic();
+        this.config = config;
         this.ticker = ticker;
-        this.ontologies = new OntologyGraphs(services.ontologies(), terms);
-        this.reader = new RegistryReader(services, terms, ticker, clock);
+        this.ontologies = new OntologyGraphs(services.ontologies(), config);
+        this.reader = new RegistryReader(services, config, ticker, clock);
         AtomicInteger number = new AtomicInteger();
-        BlockingQueue<Runnable> waiting = terms.queriesWaiting() == 0
+        BlockingQueue<Runnable> waiting = config.queriesWaiting() == 0
                 ? new SynchronousQueue<>()
-                : new ArrayBlockingQueue<>(terms.queriesWaiting());
+                : new ArrayBlockingQueue<>(config.queriesWaiting());
         this.threads = new ThreadPoolExecutor(
-                terms.queriesAtOnce(),
-                terms.queriesAtOnce(),
+                config.queriesAtOnce(),
+                config.queriesAtOnce(),
                 1,
                 TimeUnit.MINUTES,
                 waiting,
@@ -100,31 +100,31 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         if (!request.path().equals(path())) {
             return CompletableFuture.failedFuture(new NotFound("no resource at " + request.path()));
         }
-        SparqlRequest asked;
+        SparqlRequest parsed;
         try {
-            asked = SparqlRequest.of(request, terms.queryBytes());
-        } catch (SparqlRequest.Unsuited e) {
+            parsed = SparqlRequest.of(request, config.queryBytes());
+        } catch (SparqlRequest.Unsupported e) {
             return CompletableFuture.completedFuture(problem(e.status(), String.valueOf(e.getMessage())));
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
         long arrivedNanos = ticker.getAsLong();
         // Snapshots are shared between callers, so authorize each caller with a service call of its own.
-        return meaning.closure(request.context())
-                .thenCompose(admitted -> submitted(asked, request.context(), arrivedNanos));
+        return semantic.closure(request.context())
+                .thenCompose(admitted -> submit(parsed, request.context(), arrivedNanos));
     }
 
-    private CompletionStage<WebResponse> submitted(SparqlRequest request, CallContext context, long arrivedNanos) {
-        CompletableFuture<WebResponse> answer = new CompletableFuture<>();
+    private CompletionStage<WebResponse> submit(SparqlRequest request, CallContext context, long arrivedNanos) {
+        CompletableFuture<WebResponse> result = new CompletableFuture<>();
         try {
-            threads.execute(() -> answer(request, context, arrivedNanos, answer));
+            threads.execute(() -> run(request, context, arrivedNanos, result));
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(
+            result.completeExceptionally(
                     threads.isShutdown()
                             ? new NotReady("node is shutting down; retry on another node", Optional.empty())
                             : busy());
         }
-        return answer;
+        return result;
     }
 
     private static Overloaded busy() {
@@ -132,31 +132,31 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                 "too many concurrent SPARQL queries; retry later", Signal.RETRY_AFTER, Optional.of(BUSY_RETRY));
     }
 
-    private void answer(
-            SparqlRequest request, CallContext context, long arrivedNanos, CompletableFuture<WebResponse> answer) {
+    private void run(
+            SparqlRequest request, CallContext context, long arrivedNanos, CompletableFuture<WebResponse> result) {
         try {
-            answer.complete(answered(request, context, arrivedNanos));
+            result.complete(execute(request, context, arrivedNanos));
         } catch (RegistryException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         } catch (StackOverflowError e) {
-            answer.completeExceptionally(CheckedQuery.tooDeep());
+            result.completeExceptionally(CheckedQuery.tooDeep());
         } catch (RuntimeException | Error e) {
             log.error("SPARQL query failed", e);
-            answer.completeExceptionally(new RegistryFault("query failed: " + e, e));
+            result.completeExceptionally(new RegistryFault("query failed: " + e, e));
         }
     }
 
-    private WebResponse answered(SparqlRequest request, CallContext context, long arrivedNanos) {
+    private WebResponse execute(SparqlRequest request, CallContext context, long arrivedNanos) {
         Duration time = context.deadline()
-                .filter(deadline -> deadline.compareTo(terms.time()) < 0)
-                .orElse(terms.time());
+                .filter(deadline -> deadline.compareTo(config.time()) < 0)
+                .orElse(config.time());
         if (ticker.getAsLong() - arrivedNanos >= time.toNanos()) {
             throw busy(); // the query spent its whole time limit in the queue
         }
         Jena.start();
-        Budget budget = new Budget(terms, ticker, time);
+        Budget budget = new Budget(config, ticker, time);
         try {
-            WebResponse response = answered(request, context, budget);
+            WebResponse response = execute(request, context, budget);
             budget.failure().ifPresent(failure -> {
                 throw failure;
             });
@@ -166,11 +166,11 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         }
     }
 
-    private WebResponse answered(SparqlRequest request, CallContext context, Budget budget) {
+    private WebResponse execute(SparqlRequest request, CallContext context, Budget budget) {
         Query query = CheckedQuery.parse(request.query());
         boolean graph = query.isConstructType() || query.isDescribeType();
-        Optional<ResultFormat> form = ResultFormat.of(request.accept(), graph);
-        if (form.isEmpty()) {
+        Optional<ResultFormat> format = ResultFormat.of(request.accept(), graph);
+        if (format.isEmpty()) {
             return problem(
                     406,
                     graph
@@ -178,24 +178,24 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                             : "result sets are available as application/sparql-results+json, "
                                     + "application/sparql-results+xml, text/csv and text/tab-separated-values");
         }
-        RegistrySnapshot copy = reader.copy(context, budget);
+        RegistrySnapshot snapshot = reader.snapshot(context, budget);
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(copy.ageNanos(ticker.getAsLong()))));
-        if (copy.isDegraded()) {
+        headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(snapshot.ageNanos(ticker.getAsLong()))));
+        if (snapshot.isDegraded()) {
             headers.put(DEGRADED_HEADER, "true");
         }
         headers.put("vary", "accept");
         return new QueryRun(
                         request,
                         query,
-                        form.get(),
-                        copy,
-                        new InferredMatches(meaning, context),
+                        format.get(),
+                        snapshot,
+                        new InferredMatches(semantic, context),
                         ontologies,
                         context,
-                        terms,
+                        config,
                         budget)
-                .answer(headers);
+                .execute(headers);
     }
 
     /** Builds a problem response (RFC 9457) for an HTTP-level error. */

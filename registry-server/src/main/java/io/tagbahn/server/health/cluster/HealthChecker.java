@@ -98,7 +98,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     public HealthStats stats() {
         synchronized (checks) {
-            return checks.figures();
+            return checks.stats();
         }
     }
 
@@ -159,9 +159,9 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         }
         List<HealthEffect> effects;
         synchronized (checks) {
-            int before = checks.figures().left();
+            int before = checks.stats().left();
             effects = checks.watch(own, ticker.getAsLong());
-            int left = checks.figures().left();
+            int left = checks.stats().left();
             if (before == 0 && left > 0) {
                 log.warn(
                         "{} instances are not health-checked because this node has "
@@ -193,7 +193,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         for (HealthEffect effect : effects) {
             if (effect instanceof HealthEffect.Probe probe) {
                 prober.probe(probe.instance()).thenAccept(probed -> found(probe, probed));
-            } else if (effect instanceof HealthEffect.Ask ask) {
+            } else if (effect instanceof HealthEffect.Confirm ask) {
                 ask(ask);
             } else if (effect instanceof HealthEffect.Declare declare) {
                 declare(declare);
@@ -204,12 +204,12 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private void found(HealthEffect.Probe probe, ProbeResult probed) {
         List<HealthEffect> effects;
         synchronized (checks) {
-            effects = checks.found(probe, probed, ticker.getAsLong());
+            effects = checks.onProbeResult(probe, probed, ticker.getAsLong());
         }
         execute(effects);
     }
 
-    private void ask(HealthEffect.Ask ask) {
+    private void ask(HealthEffect.Confirm ask) {
         InstanceId id = ask.instance().id();
         ClusterView view = ownership.view();
         List<HealthPeer> others = new ArrayList<>();
@@ -226,7 +226,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         responses.thenAccept(outcomes -> {
             List<HealthEffect> effects;
             synchronized (checks) {
-                effects = checks.confirmed(ask, outcomes, ticker.getAsLong());
+                effects = checks.onConfirmation(ask, outcomes, ticker.getAsLong());
             }
             execute(effects);
         });
@@ -277,7 +277,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             log.info("instance {} is no longer failing its health check", stored.id());
         }
         synchronized (checks) {
-            checks.declared(declare, stored.verdict(), ticker.getAsLong());
+            checks.onDeclared(declare, stored.verdict(), ticker.getAsLong());
         }
         // Nodes that miss it get it through hinted handoff, or through anti-entropy at the latest.
         coordinator.replicate(stored, deadlineNanos).exceptionally(error -> {

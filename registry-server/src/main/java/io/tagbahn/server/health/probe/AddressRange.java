@@ -28,25 +28,25 @@ public final class AddressRange {
             throw new InvalidArgument("range", "'" + text + "' must start with an IPv4 or IPv6 address");
         }
         byte[] bytes = address.get().getAddress();
-        int most = bytes.length * Byte.SIZE;
-        int bits = slash < 0 ? most : length(text, text.substring(slash + 1), most);
+        int max = bytes.length * Byte.SIZE;
+        int bits = slash < 0 ? max : length(text, text.substring(slash + 1), max);
         return new AddressRange(bytes, bits);
     }
 
-    private static int length(String text, String digits, int most) {
+    private static int length(String text, String digits, int max) {
         try {
             int bits = Integer.parseInt(digits);
-            if (bits >= 0 && bits <= most) {
+            if (bits >= 0 && bits <= max) {
                 return bits;
             }
         } catch (NumberFormatException e) {
-            throw wrongLength(text, most);
+            throw wrongLength(text, max);
         }
-        throw wrongLength(text, most);
+        throw wrongLength(text, max);
     }
 
-    private static InvalidArgument wrongLength(String text, int most) {
-        return new InvalidArgument("range", "prefix length must be between 0 and " + most + ", got '" + text + "'");
+    private static InvalidArgument wrongLength(String text, int max) {
+        return new InvalidArgument("range", "prefix length must be between 0 and " + max + ", got '" + text + "'");
     }
 
     /** Returns whether the range contains the address. An address of the other IP family never matches. */

@@ -91,10 +91,10 @@ public final class NettyProber implements Prober, AutoCloseable {
         ProbeInFlight probe = new ProbeInFlight(instance);
         if (inFlight.incrementAndGet() > inFlightMax) {
             inFlight.decrementAndGet();
-            probe.finding.complete(ProbeResult.unknown("too many probes in flight"));
-            return probe.finding;
+            probe.result.complete(ProbeResult.unknown("too many probes in flight"));
+            return probe.result;
         }
-        probe.finding.whenComplete((found, error) -> inFlight.decrementAndGet());
+        probe.result.whenComplete((found, error) -> inFlight.decrementAndGet());
         try {
             Optional<InetAddress> address = instance.host().address();
             if (address.isPresent()) {
@@ -104,22 +104,22 @@ public final class NettyProber implements Prober, AutoCloseable {
                 lookups.execute(() -> lookUp(instance, probe, limit));
             }
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(
+            probe.result.complete(
                     ProbeResult.unknown("too many pending host name resolutions, or the node is shutting down"));
         }
-        return probe.finding;
+        return probe.result;
     }
 
     /** Completes the probe with the given result after its timeout, unless the returned timer is cancelled. */
     private Future<?> limit(ProbeInFlight probe, ProbeResult late) {
-        Runnable end = () -> probe.finding.complete(late);
+        Runnable end = () -> probe.result.complete(late);
         Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
-        probe.finding.whenComplete((found, error) -> timer.cancel(false));
+        probe.result.whenComplete((found, error) -> timer.cancel(false));
         return timer;
     }
 
     private void lookUp(Instance instance, ProbeInFlight probe, Future<?> limit) {
-        if (probe.finding.isDone()) {
+        if (probe.result.isDone()) {
             return; // timed out while queued
         }
         try {
@@ -128,9 +128,9 @@ public final class NettyProber implements Prober, AutoCloseable {
                 connect(found, instance.checkedPort(), probe);
             }
         } catch (UnknownHostException e) {
-            probe.finding.complete(ProbeResult.unknown("unknown host"));
+            probe.result.complete(ProbeResult.unknown("unknown host"));
         } catch (RejectedExecutionException e) {
-            probe.finding.complete(ProbeResult.unknown("node is shutting down"));
+            probe.result.complete(ProbeResult.unknown("node is shutting down"));
         }
     }
 
@@ -144,7 +144,7 @@ public final class NettyProber implements Prober, AutoCloseable {
             }
             refusal = refused.get();
         }
-        probe.finding.complete(ProbeResult.notAllowed(refusal));
+        probe.result.complete(ProbeResult.notAllowed(refusal));
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {
@@ -158,14 +158,14 @@ public final class NettyProber implements Prober, AutoCloseable {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        probe.closes(channel);
+                        probe.closeWhenDone(channel);
                         if (probe.tls) {
                             ProbeTls.addTo(channel, probe, address.getPort());
                         }
                         if (probe.probe instanceof HealthProbe.Http) {
                             HttpProbe.addTo(channel.pipeline(), probe);
                         } else {
-                            channel.pipeline().addLast(new Beginning(probe));
+                            channel.pipeline().addLast(new ConnectHandler(probe));
                         }
                     }
                 })
@@ -182,11 +182,11 @@ public final class NettyProber implements Prober, AutoCloseable {
      * listener because the next handlers must be installed before the first bytes arrive, and a listener may run later
      * than that.
      */
-    private static final class Beginning extends ChannelInboundHandlerAdapter {
+    private static final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
         private final ProbeInFlight probe;
 
-        Beginning(ProbeInFlight probe) {
+        ConnectHandler(ProbeInFlight probe) {
             this.probe = probe;
         }
 

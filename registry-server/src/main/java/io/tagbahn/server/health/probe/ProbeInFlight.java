@@ -22,7 +22,7 @@ final class ProbeInFlight {
     final HealthProbe probe;
     final boolean tls;
     final long timeoutMillis;
-    final CompletableFuture<ProbeResult> finding = new CompletableFuture<>();
+    final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
     /** A host name or an IP address. */
     final String host;
 
@@ -43,11 +43,11 @@ final class ProbeInFlight {
     }
 
     void passed() {
-        finding.complete(ProbeResult.PASSED);
+        result.complete(ProbeResult.PASSED);
     }
 
     void failed(String reason) {
-        finding.complete(ProbeResult.failed(reason));
+        result.complete(ProbeResult.failed(reason));
     }
 
     /** Fails the probe. An error on an established connection is attributed to the instance. */
@@ -70,13 +70,13 @@ final class ProbeInFlight {
                 && String.valueOf(error.getMessage()).contains("unreachable")) {
             failed("network unreachable");
         } else {
-            finding.complete(
+            result.complete(
                     ProbeResult.unknown("cannot connect: " + error.getClass().getSimpleName()));
         }
     }
 
     /** Closes the channel as soon as the probe has a result. */
-    void closes(Channel channel) {
-        finding.whenComplete((found, error) -> channel.close());
+    void closeWhenDone(Channel channel) {
+        result.whenComplete((found, error) -> channel.close());
     }
 }

@@ -126,7 +126,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
      */
     public CompletionStage<List<String>> replicate(
             OntologyHead head, byte[] document, Runnable admission, long deadlineNanos) {
-        return repository.take(head, document, admission).thenCompose(taken -> broadcast(head, deadlineNanos));
+        return repository.apply(head, document, admission).thenCompose(taken -> broadcast(head, deadlineNanos));
     }
 
     private CompletionStage<List<String>> broadcast(OntologyHead head, long deadlineNanos) {
@@ -148,14 +148,14 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(RETRY)));
         }
-        if (repository.present().has(head)) {
+        if (repository.active().has(head)) {
             // It may be accepted but not active yet. Queue behind it, since documents are processed in order.
             return repository.submit(() -> true);
         }
-        if (head.bytes() > repository.terms().document().bytesMax()) {
+        if (head.bytes() > repository.config().document().bytesMax()) {
             return CompletableFuture.failedFuture(new InvalidArgument(
                     "document",
-                    "must be at most " + repository.terms().document().bytesMax() + " bytes, got " + head.bytes()));
+                    "must be at most " + repository.config().document().bytesMax() + " bytes, got " + head.bytes()));
         }
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
         CompletionStage<Boolean> inProgress = fetching.putIfAbsent(head, fresh);
@@ -165,7 +165,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         CompletionStage<byte[]> document = head.isRemoved()
                 ? CompletableFuture.completedFuture(new byte[0])
                 : part(from, head, new byte[head.bytes()], 0, deadlineNanos);
-        document.thenCompose(bytes -> repository.take(head, bytes)).whenComplete((taken, error) -> {
+        document.thenCompose(bytes -> repository.apply(head, bytes)).whenComplete((taken, error) -> {
             fetching.remove(head);
             if (error == null) {
                 fresh.complete(true);
@@ -277,7 +277,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     /** Fetches the documents for which another node has a newer version. */
     private CompletionStage<Void> compare(String node) {
-        OntologySet set = repository.present();
+        OntologySet set = repository.active();
         Optional<OntologyPeer> peer = peer(node);
         if (peer.isEmpty()) {
             return CompletableFuture.failedFuture(
@@ -317,7 +317,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
-        OntologySet set = repository.present();
+        OntologySet set = repository.active();
         List<OntologyHead> heads = set.digest().equals(digest)
                 ? List.of()
                 : List.copyOf(set.heads().values());

@@ -77,13 +77,13 @@ final class DnsAdmissionTest {
     void queriesAreRefusedWhileTooManyWaitForOtherNodesAndNoLonger() {
         for (int i = 0; i < WAITING_MAX; i++) {
             assertThat(admits(gate, 0)).isTrue();
-            gate.waits();
+            gate.waitStarted();
         }
         assertThat(admits(gate, 0)).isFalse();
         assertThat(front.counts().counted(AdmissionDecision.CROWDED, Criticality.NORMAL))
                 .isEqualTo(1);
         for (int i = 0; i < WAITING_MAX; i++) {
-            gate.answered(MILLI);
+            gate.waitEnded(MILLI);
         }
         assertThat(admits(gate, 0)).isTrue();
     }

@@ -20,7 +20,7 @@ class NamesByCaseTest {
         List.of("Books", "BOOKS", "never there", "Books").forEach(names::remove);
         assertThat(names.spellings("books")).containsExactly("books");
         names.remove("books");
-        assertThat(names.isThere("books")).isFalse();
+        assertThat(names.exists("books")).isFalse();
         assertThat(names.size()).isZero();
     }
 
@@ -29,20 +29,20 @@ class NamesByCaseTest {
         names.add("\u00C4B");
 
         assertThat(names.spellings("\u00C4b")).containsExactly("\u00C4B");
-        assertThat(names.isThere("\u00E4b")).isFalse();
+        assertThat(names.exists("\u00E4b")).isFalse();
     }
 
     @Test
     void nameWithDotsHasOthersAboveItWhileItIsThere() {
         names.add("a.EU.pay");
         names.add("b.eu.pay");
-        assertThat(List.of("a.eu.pay", "eu.pay", "pay")).allMatch(names::isThere);
-        assertThat(names.isThere("ay")).isFalse();
+        assertThat(List.of("a.eu.pay", "eu.pay", "pay")).allMatch(names::exists);
+        assertThat(names.exists("ay")).isFalse();
 
         names.remove("a.EU.pay");
-        assertThat(List.of("b.eu.pay", "eu.pay", "pay")).allMatch(names::isThere);
+        assertThat(List.of("b.eu.pay", "eu.pay", "pay")).allMatch(names::exists);
         names.remove("b.eu.pay");
-        assertThat(List.of("b.eu.pay", "eu.pay", "pay")).noneMatch(names::isThere);
+        assertThat(List.of("b.eu.pay", "eu.pay", "pay")).noneMatch(names::exists);
     }
 
     @Test
@@ -69,11 +69,11 @@ class NamesByCaseTest {
     void noMoreNamesAndSpellingsAreKeptThanMayBe() {
         List.of("a", "b", "c", "d").forEach(names::add);
         assertThat(names.size()).isEqualTo(3);
-        assertThat(names.isThere("d")).isFalse();
+        assertThat(names.exists("d")).isFalse();
         names.remove("d");
         names.remove("a");
         names.add("d");
-        assertThat(names.isThere("d")).isTrue();
+        assertThat(names.exists("d")).isTrue();
 
         NamesByCase one = new NamesByCase(1);
         for (int i = 0; i < 32; i++) {

@@ -121,7 +121,7 @@ class OtherLanguagesIT {
         requireOrSkip(succeeds(client, "openssl", "version"), "OpenSSL");
         Path certificate = certificate(client, "node");
         Path data = folder.resolve("guarded");
-        Token.Made token = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        Token.Created token = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(data).put(token.token());
         node.close();
         node = Node.start(NodeConfig.parse(Map.of(
