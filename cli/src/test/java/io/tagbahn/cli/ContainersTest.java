@@ -88,7 +88,7 @@ final class ContainersTest {
     @ParameterizedTest
     @MethodSource("commands")
     void everyCommandIsOneThatTheCommandLineTakes(List<String> command) {
-        assertThat(GrammarTest.grammar()
+        assertThat(CommandSyntaxTest.grammar()
                         .parseArgs(command.toArray(String[]::new))
                         .hasSubcommand())
                 .isTrue();

@@ -83,7 +83,7 @@ final class DeploymentsTest {
         String unit = ContainerFiles.read(SHARE + "systemd/tagbahn.service");
         List<String> command = List.of(line(unit, "ExecStart").split(" ", -1));
         assertThat(command.get(0)).isEqualTo("/opt/tagbahn/bin/tagbahn");
-        assertThat(GrammarTest.grammar()
+        assertThat(CommandSyntaxTest.grammar()
                         .parseArgs(command.subList(1, command.size()).toArray(String[]::new))
                         .hasSubcommand())
                 .isTrue();
@@ -102,7 +102,7 @@ final class DeploymentsTest {
                 .map(String::valueOf)
                 .map(text -> text.replace("$(POD_NAME)", "tagbahn-0").replace("$(POD_NAMESPACE)", "registry"))
                 .toList();
-        assertThat(GrammarTest.grammar()
+        assertThat(CommandSyntaxTest.grammar()
                         .parseArgs(arguments.toArray(String[]::new))
                         .hasSubcommand())
                 .isTrue();

@@ -22,7 +22,7 @@ final class ReleasedCommandsTest {
     @Test
     void everyCommandAndFlagStillExists() throws IOException {
         SortedSet<String> lines = new TreeSet<>();
-        describe(GrammarTest.grammar(), lines);
+        describe(CommandSyntaxTest.grammar(), lines);
         Released.assertNothingRemoved("commands.txt", lines);
     }
 

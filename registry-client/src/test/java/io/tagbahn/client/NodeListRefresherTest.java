@@ -70,7 +70,8 @@ class NodeListRefresherTest {
                 new RegistryCalls(picker, all.call(), all::context, timer, timer, random.split(), new ClientCounters());
         PollingContext loops = new PollingContext(guard, timer, timer, random.split(), () -> false);
         // A verification connection is closed after use, which must not close the test's node.
-        new NodeListRefresher(loops, picker, all, address -> new ProofNode(at(address)), () -> used).start();
+        new NodeListRefresher(loops, picker, all, address -> new VerificationConnection(at(address)), () -> used)
+                .start();
         return picker;
     }
 

@@ -31,19 +31,19 @@ class ReplicationSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void nothingIsLostNothingComesBackAndCopiesAgree(long seed) {
-        new SimulatedLife(seed).live();
+        new RandomScenario(seed).live();
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void answersAreRightFromTheFirstMomentOn(long seed) {
-        new SimulatedLife(seed).beginAtOnce();
+        new RandomScenario(seed).beginAtOnce();
     }
 
     @Test
     void sameSeedTakesTheSameCourse() {
-        SimulatedLife one = new SimulatedLife(7);
-        SimulatedLife other = new SimulatedLife(7);
+        RandomScenario one = new RandomScenario(7);
+        RandomScenario other = new RandomScenario(7);
         one.live();
         other.live();
         assertThat(one.course()).isEqualTo(other.course());

@@ -46,11 +46,11 @@ class OntologyServiceTest {
             clock,
             List.of(),
             words -> CompletableFuture.completedFuture(null));
-    private final InferenceEngine meaning = LoneCluster.meaning(nanos::get);
-    private final Cluster cluster = LoneCluster.of(replica, nanos::get, clock);
+    private final InferenceEngine meaning = SingleNodeCluster.meaning(nanos::get);
+    private final Cluster cluster = SingleNodeCluster.of(replica, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
     private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", nanos::get);
-    private final OntologyReplicator replicator = LoneCluster.ontologies(cluster, meaning, nanos::get);
+    private final OntologyReplicator replicator = SingleNodeCluster.ontologies(cluster, meaning, nanos::get);
     private final OntologyService service = new OntologyService(guard, () -> cluster, () -> replicator, limits, clock);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
 

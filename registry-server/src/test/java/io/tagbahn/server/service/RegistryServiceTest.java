@@ -60,8 +60,8 @@ class RegistryServiceTest {
                 keptWords.addAll(words);
                 return kept;
             });
-    private final InferenceEngine meaning = LoneCluster.meaning(System::nanoTime);
-    private final Cluster cluster = LoneCluster.of(replica, System::nanoTime, InstantSource.system());
+    private final InferenceEngine meaning = SingleNodeCluster.meaning(System::nanoTime);
+    private final Cluster cluster = SingleNodeCluster.of(replica, System::nanoTime, InstantSource.system());
     private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", System::nanoTime);
     private final RegistryService service = new RegistryService(
             guard,

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code tagbahn watch} against a node. */
-class WatchingTest {
+class WatchCommandTest {
 
     @TempDir
     private static Path folder;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The register, deregister and set-status commands against a real node. */
-final class RegisteringTest {
+final class RegisterCommandTest {
 
     private static final Duration SOON = Duration.ofSeconds(15);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * hashes. A change that fails this test needs a new protocol version (docs/architecture.md), because older nodes would
  * look for data on the wrong nodes.
  */
-class WorkedOutAlikeTest {
+class FrozenOwnershipTest {
 
     private static final String FROZEN = "worked-out-alike-1.txt";
 
@@ -83,7 +83,7 @@ class WorkedOutAlikeTest {
 
     @Test
     void ownersAndHashesAreWhatTheyWere() throws IOException {
-        try (InputStream in = Objects.requireNonNull(WorkedOutAlikeTest.class.getResourceAsStream(FROZEN), FROZEN)) {
+        try (InputStream in = Objects.requireNonNull(FrozenOwnershipTest.class.getResourceAsStream(FROZEN), FROZEN)) {
             List<String> frozen = new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))

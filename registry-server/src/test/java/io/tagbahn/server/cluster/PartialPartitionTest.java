@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes cannot reach each other. Both reach the third, and no node is declared dead. */
-class PartialReachTest {
+class PartialPartitionTest {
 
     private static final int INSTANCES = 20;
     /** Longer than any test, because the tests send no heartbeats. */

@@ -26,7 +26,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /** A single-node cluster whose scheduler does nothing. */
-final class LoneCluster {
+final class SingleNodeCluster {
 
     private static final ClusterConfig CONFIG = new ClusterConfig(
             "tests",
@@ -40,7 +40,7 @@ final class LoneCluster {
 
     private static final Scheduler NEVER = (delay, task) -> () -> {};
 
-    private LoneCluster() {}
+    private SingleNodeCluster() {}
 
     static InferenceEngine meaning(LongSupplier ticker) {
         return new InferenceEngine(NodeConfig.defaults().ontologies(), OntologyFiles.inMemory(), 1, 1_000_000, ticker);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Protection of failing or overloaded hosts: circuit breaker, retry budget, throttle and ejection. */
-final class CallerSparingTest extends CallerFixture {
+final class CallerProtectionTest extends CallerFixture {
 
     @Test
     void hostThatFailsIsLeftAloneAndTriedAgainLater() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node behaviour under load, tested over Thrift. */
-class ContractTest {
+class HotKeyAndQuotaTest {
 
     private static final String TAG = "http://example.org/tags#wanted";
     private static final int CALLERS = 16;

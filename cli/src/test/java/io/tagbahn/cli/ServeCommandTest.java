@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tagbahn serve} with every source of settings. Each node is stopped before it has started. */
 @Tag("new-jdk")
-final class ServingTest {
+final class ServeCommandTest {
 
     private static final Pattern DOCUMENTED =
             Pattern.compile("\\| `([a-z]+\\.[a-z-]+)` \\| (number|size|duration) \\|.*");

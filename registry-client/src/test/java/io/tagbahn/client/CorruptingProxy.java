@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proxy that forwards requests unchanged and corrupts responses. */
-final class SpoilingProxy implements AutoCloseable {
+final class CorruptingProxy implements AutoCloseable {
 
     /** After the frame length come the version, the name length and the name. */
     private static final int NAME_AT = 2 * Integer.BYTES;
@@ -60,7 +60,7 @@ final class SpoilingProxy implements AutoCloseable {
         }
     }
 
-    SpoilingProxy(InetSocketAddress target) throws IOException {
+    CorruptingProxy(InetSocketAddress target) throws IOException {
         this.target = target;
         this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);

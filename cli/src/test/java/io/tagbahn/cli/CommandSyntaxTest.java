@@ -22,7 +22,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-final class GrammarTest {
+final class CommandSyntaxTest {
 
     static CommandLine grammar() {
         Environment unused = new Environment(

@@ -20,7 +20,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** A separate connection to a node, used for one status call and then closed. */
-record ProofNode(RegistryNode to) implements RegistryNode {
+record VerificationConnection(RegistryNode to) implements RegistryNode {
 
     @Override
     public HostPort address() {

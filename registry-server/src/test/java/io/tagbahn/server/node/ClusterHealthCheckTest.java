@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Health checks of real servers, observed through lookups. */
-class HealthCheckingTest {
+class ClusterHealthCheckTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class FrontDoorTest {
+final class AdmissionControllerTest {
 
     private static final long SEED = 11;
     private static final long MILLI = Duration.ofMillis(1).toNanos();

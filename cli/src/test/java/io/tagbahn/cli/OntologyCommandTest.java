@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ontology commands. */
 @Tag("new-jdk")
-class OntologiesTest {
+class OntologyCommandTest {
 
     private static final String EX = "http://example.org/obras#";
     private static final String IRI = "http://example.org/obras";

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Responses corrupted between a node and the client, over real connections. */
-class SpoiltAnswersTest {
+class CorruptResponsesTest {
 
     private static final Duration DEADLINE = Duration.ofMillis(150);
     private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -36,7 +36,7 @@ class SpoiltAnswersTest {
 
     private static Node node;
 
-    private SpoilingProxy proxy;
+    private CorruptingProxy proxy;
 
     @BeforeAll
     static void startNode() {
@@ -50,7 +50,7 @@ class SpoiltAnswersTest {
 
     @BeforeEach
     void start() throws IOException {
-        proxy = new SpoilingProxy(node.address());
+        proxy = new CorruptingProxy(node.address());
     }
 
     @AfterEach
@@ -61,17 +61,17 @@ class SpoiltAnswersTest {
     /** A complete but unreadable message counts as a fault of that node: the call fails and is not retried. */
     @ParameterizedTest
     @EnumSource(
-            value = SpoilingProxy.Way.class,
+            value = CorruptingProxy.Way.class,
             mode = EnumSource.Mode.EXCLUDE,
             names = {"AS_IT_IS", "OF_ANOTHER_METHOD", "WITHOUT_END"})
-    void anotherNodeAnswersInstead(SpoilingProxy.Way way) throws IOException {
+    void anotherNodeAnswersInstead(CorruptingProxy.Way way) throws IOException {
         // If no response arrives, half of the deadline remains for the other node.
-        try (SpoilingProxy other = new SpoilingProxy(node.address());
+        try (CorruptingProxy other = new CorruptingProxy(node.address());
                 RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address(), other.address())
                         .withCall(CallConfig.defaults().withReadTimeout(DEADLINE.multipliedBy(16))))) {
             client.register("books-" + way, "10.0.0.5:8080");
             // The proxy that the client prefers.
-            SpoilingProxy spoiling = proxy.answers() >= other.answers() ? proxy : other;
+            CorruptingProxy spoiling = proxy.answers() >= other.answers() ? proxy : other;
             spoiling.set(way);
             for (int round = 0; round < 20 && spoiling.spoilt() == 0; round++) {
                 List<CompletableFuture<ServicePeers>> answers = Stream.generate(
@@ -85,13 +85,13 @@ class SpoiltAnswersTest {
                 });
             }
             assertThat(spoiling.spoilt()).as("answers spoilt").isPositive();
-            spoiling.set(SpoilingProxy.Way.AS_IT_IS); // closing deregisters
+            spoiling.set(CorruptingProxy.Way.AS_IT_IS); // closing deregisters
         }
     }
 
     @ParameterizedTest
-    @EnumSource(value = SpoilingProxy.Way.class, mode = EnumSource.Mode.EXCLUDE, names = "AS_IT_IS")
-    void withoutAnotherNodeItIsAFailureAndOverSoon(SpoilingProxy.Way way) {
+    @EnumSource(value = CorruptingProxy.Way.class, mode = EnumSource.Mode.EXCLUDE, names = "AS_IT_IS")
+    void withoutAnotherNodeItIsAFailureAndOverSoon(CorruptingProxy.Way way) {
         try (RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address())
                 .withCall(CallConfig.defaults().withReadTimeout(DEADLINE).withWriteTimeout(DEADLINE))
                 .withLease(LeaseConfig.defaults().withCloseTimeout(DEADLINE))
@@ -102,7 +102,7 @@ class SpoiltAnswersTest {
             assertThatThrownBy(() -> client.register("films-" + way, "10.0.0.5:8081"))
                     .isInstanceOf(RegistryException.class);
             assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(10));
-            proxy.set(SpoilingProxy.Way.AS_IT_IS);
+            proxy.set(CorruptingProxy.Way.AS_IT_IS);
             await().atMost(TestNodes.PATIENCE).until(() -> works(client));
         }
     }
@@ -110,9 +110,9 @@ class SpoiltAnswersTest {
     /** A corrupt refresh does not replace the cached result or stop later refreshes. */
     @ParameterizedTest
     @EnumSource(
-            value = SpoilingProxy.Way.class,
+            value = CorruptingProxy.Way.class,
             names = {"GARBAGE", "HALF", "HTTP", "OF_ANOTHER_CALL", "WITHOUT_END"})
-    void keptAnswersStayAndAreRefreshedAgain(SpoilingProxy.Way way) {
+    void keptAnswersStayAndAreRefreshedAgain(CorruptingProxy.Way way) {
         RegistryClientConfig config = TestNodes.patient(proxy.address());
         try (RegistryClient service = RegistryClient.connect(TestNodes.patient(node));
                 RegistryClient client = RegistryClient.connect(
@@ -129,7 +129,7 @@ class SpoiltAnswersTest {
                 assertThat(client.discover("books-" + way).instances()).hasSize(1);
                 return client.counters().refreshesFailed() > 0;
             });
-            proxy.set(SpoilingProxy.Way.AS_IT_IS);
+            proxy.set(CorruptingProxy.Way.AS_IT_IS);
             await().atMost(TestNodes.PATIENCE)
                     .until(() -> client.discover("books-" + way).instances().size() == 2);
         }

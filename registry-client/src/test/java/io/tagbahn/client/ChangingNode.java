@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** A simulated node whose data changes with every call. */
-final class FollowedNode implements SemanticNode {
+final class ChangingNode implements SemanticNode {
 
     private final SteppedTimer timer;
     /** The arrival time of each call. */
@@ -33,7 +33,7 @@ final class FollowedNode implements SemanticNode {
     Duration answersAfter = Duration.ZERO;
     Optional<RegistryException> failure = Optional.empty();
 
-    FollowedNode(SteppedTimer timer) {
+    ChangingNode(SteppedTimer timer) {
         this.timer = timer;
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** JVM errors such as stack or heap exhaustion fail only the operation in which they occur. */
-class ErrorsTest {
+class JvmErrorsTest {
 
     private final InferenceEngine meaning = new InferenceEngine(
             NodeConfig.defaults().ontologies(),
@@ -39,13 +39,13 @@ class ErrorsTest {
 
     @Test
     void questionThatOverflowsTheStackFails() {
-        assertThat(failure(meaning.submit(ErrorsTest::overflow))).isInstanceOf(RegistryFault.class);
+        assertThat(failure(meaning.submit(JvmErrorsTest::overflow))).isInstanceOf(RegistryFault.class);
     }
 
     @Test
     void documentThatOverflowsTheStackFails() {
         assertThat(failure(meaning.repository()
-                        .draft(new Iri("http://example.org/o"), RdfFormat.TURTLE, ErrorsTest::overflow)))
+                        .draft(new Iri("http://example.org/o"), RdfFormat.TURTLE, JvmErrorsTest::overflow)))
                 .isInstanceOf(RegistryFault.class);
     }
 
@@ -53,7 +53,7 @@ class ErrorsTest {
     void timerGoesOnAfterAnError() throws Exception {
         try (ThreadScheduler timer = new ThreadScheduler("errors", ThreadScheduler.OnClose.DISCARD)) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
-            timer.after(Duration.ZERO, ErrorsTest::overflow);
+            timer.after(Duration.ZERO, JvmErrorsTest::overflow);
             timer.after(Duration.ofMillis(1), () -> done.complete(true));
             assertThat(done.get(30, TimeUnit.SECONDS)).isTrue();
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulates hundreds of clients and three nodes to check the load on an overloaded or recovering registry. */
 @Tag("slow")
-class CrowdTest {
+class ClientLoadSimulationTest {
 
     private static final int NODES = 3;
     private static final long SEED = 77;

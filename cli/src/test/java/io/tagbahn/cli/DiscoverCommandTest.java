@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tagbahn discover} against a real node with the case study loaded. */
-final class DiscoveringTest {
+final class DiscoverCommandTest {
 
     private static final String OBRAS = "http://example.org/obras#";
     private static final String LIVRO = "<" + OBRAS + "Livro> <" + OBRAS + "temUmGenero> <" + OBRAS + "Terror>";

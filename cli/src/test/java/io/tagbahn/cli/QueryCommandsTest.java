@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Query commands, and their errors when no node is reachable. */
 @Tag("new-jdk")
-final class AskingTest {
+final class QueryCommandsTest {
 
     @TempDir
     private static Path data;

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Simulates load distribution with real callers, stub hosts and virtual time. */
-final class CallSpreadTest {
+final class LoadDistributionTest {
 
     private final SteppedTime time = new SteppedTime(42);
     private final TestingHosts list = new TestingHosts();

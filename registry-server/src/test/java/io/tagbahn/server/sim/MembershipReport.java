@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Prints the cost and speed of membership in simulated clusters. Arguments: cluster sizes (default 3, 10, 100). */
-public final class MembershipFigures {
+public final class MembershipReport {
 
-    private MembershipFigures() {}
+    private MembershipReport() {}
 
     public static void main(String[] args) {
         int[] sizes = args.length == 0 ? new int[] {3, 10, 100} : new int[args.length];

@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Consecutive long polls, in virtual time. */
-class FollowingTest {
+class LongPollingTest {
 
     private static final WatchedTarget TARGET = new WatchedTarget.Tags(List.of("books"));
 
     private final SimulatedClient client = new SimulatedClient(RegistryClientConfig.defaults(), 3, 11);
-    private final List<FollowedNode> nodes =
-            client.nodes.stream().map(node -> new FollowedNode(client.timer)).toList();
+    private final List<ChangingNode> nodes =
+            client.nodes.stream().map(node -> new ChangingNode(client.timer)).toList();
     private final PollingContext loops =
             new PollingContext(client.guard, client.timer, client.timer, new SplittableRandom(12), () -> false);
     private final List<TagPeers> told = new ArrayList<>();
@@ -42,7 +42,7 @@ class FollowingTest {
         }
     };
 
-    FollowingTest() {
+    LongPollingTest() {
         IntStream.range(0, nodes.size()).forEach(i -> client.nodes.get(i).meaning = Optional.of(nodes.get(i)));
     }
 
@@ -54,7 +54,7 @@ class FollowingTest {
         return nodes.stream().mapToInt(node -> node.calls.size()).sum();
     }
 
-    private FollowedNode asked() {
+    private ChangingNode asked() {
         return nodes.stream().filter(node -> !node.calls.isEmpty()).findFirst().orElseThrow();
     }
 
@@ -63,7 +63,7 @@ class FollowingTest {
         nodes.forEach(node -> node.answersAfter = Duration.ofMillis(200));
         watch(new QueueingExecutor(1));
         client.timer.run(Duration.ofSeconds(2));
-        FollowedNode first = asked();
+        ChangingNode first = asked();
         assertThat(first.calls).hasSizeGreaterThan(8).hasSize(calls());
         first.failure = Optional.of(new Unreachable("gone"));
         client.timer.run(Duration.ofSeconds(1));

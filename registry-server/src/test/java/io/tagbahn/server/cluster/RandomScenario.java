@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * recovery time). Some clusters are partitioned. After a quiet period, all stored data is compared with what was
  * acknowledged to callers.
  */
-final class SimulatedLife {
+final class RandomScenario {
 
     private static final int NODES = 6;
     private static final int INSTANCES = 24;
@@ -76,7 +76,7 @@ final class SimulatedLife {
     /** Messages are lost or duplicated until this time. */
     private long lossyUntilNanos;
 
-    SimulatedLife(long seed) {
+    RandomScenario(long seed) {
         this.seed = seed;
         this.replicas = 1 + (int) (seed % 3);
         this.parts = seed % 4 == 0;
