@@ -48,13 +48,13 @@ final class ReadmeTest {
     }
 
     @Test
-    void twoCommandsSetItUp() throws IOException {
+    void setupTakesTwoCommands() throws IOException {
         assertThat(blocks("sh").get(0).lines().map(line -> line.replaceAll(" *#.*", "")))
                 .containsExactly("./tagbahn demo", "./mvnw verify");
     }
 
     @Test
-    void linksLeadSomewhere() throws IOException {
+    void linksResolve() throws IOException {
         List<String> targets = new ArrayList<>();
         Matcher links = Pattern.compile("\\]\\(([^)#:]+)\\)").matcher(Files.readString(README));
         while (links.find()) {

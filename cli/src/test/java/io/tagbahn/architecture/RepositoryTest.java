@@ -38,7 +38,7 @@ final class RepositoryTest {
     }
 
     @Test
-    void nothingIsLeftForLater() {
+    void noUnfinishedWorkMarkers() {
         // Written so that this file does not find itself.
         Pattern later = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
         assertThat(offenders(TEXT, (file, text) -> later.matcher(text).find())).isEmpty();
@@ -54,7 +54,7 @@ final class RepositoryTest {
     }
 
     @Test
-    void noTestIsSwitchedOff() {
+    void noTestIsDisabled() {
         Pattern switchedOff = Pattern.compile("@Dis" + "abled\\b");
         assertThat(offenders(
                         "java",
@@ -74,7 +74,7 @@ final class RepositoryTest {
     }
 
     @Test
-    void textFilesEndTheirLinesAsUnixDoes() {
+    void textFilesUseUnixLineEndings() {
         assertThat(offenders(
                         TEXT, (file, text) -> text.indexOf('\r') >= 0 || (!text.isEmpty() && !text.endsWith("\n"))))
                 .isEmpty();
@@ -175,7 +175,7 @@ final class RepositoryTest {
     }
 
     @Test
-    void measuredNodesRunAsTheLauncherRunsThem() throws IOException {
+    void benchmarkNodesUseTheLaunchersJvmOptions() throws IOException {
         String launcher = Files.readString(Path.of("src", "main", "dist", "bin", "tagbahn"));
         assertThat(launcher.split("[\\s\"]+", -1)).containsAll(JavaProcess.NODE_JVM_FLAGS);
     }

@@ -18,14 +18,14 @@ final class BenchChaosTest {
     }
 
     @Test
-    void scenarioThatDoesNotExistIsRefusedWithThoseThatDo() {
+    void unknownScenarioIsRejectedWithTheValidOnes() {
         Outcome outcome = TestingRun.of("bench", "chaos", "--scenario", "earthquake");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("earthquake", "kill", "partition");
     }
 
     @Test
-    void numbersOutOfTheirRangeAreRefused() {
+    void numbersOutOfRangeAreRejected() {
         for (List<String> args : List.of(List.of("--nodes", "2"), List.of("--trials", "0"), List.of("--nodes", "x"))) {
             Outcome outcome = TestingRun.of("bench", "chaos", args.get(0), args.get(1));
             assertThat(outcome.exitCode()).isEqualTo(2);
@@ -34,7 +34,7 @@ final class BenchChaosTest {
     }
 
     @Test
-    void upgradeNeedsADistributionToComeFrom() {
+    void upgradeRequiresAnOldDistribution() {
         Outcome without = TestingRun.of("bench", "chaos", "--scenario", "upgrade");
         assertThat(without.exitCode()).isEqualTo(2);
         assertThat(without.err()).contains("--from");

@@ -30,7 +30,7 @@ final class BenchIT {
     private Path folder;
 
     @Test
-    void thesisPrintsARowForEachExperimentAndKeepsWhatWasAskedFor() throws IOException {
+    void thesisPrintsARowPerExperimentAndSavesTheRequestedFiles() throws IOException {
         Path tags = folder.resolve("tags.txt");
         Files.write(tags, IntStream.range(0, 40).mapToObj(i -> "urn:tag:" + i).toList());
         try (TestingProcess bench = started(
@@ -143,7 +143,7 @@ final class BenchIT {
     }
 
     @Test
-    void scalePrintsWhatEachOperationCostsAndKeepsAllTables() throws IOException {
+    void scalePrintsOperationCostsAndSavesAllTables() throws IOException {
         try (TestingProcess bench = started(
                 "bench",
                 "scale",
@@ -239,7 +239,7 @@ final class BenchIT {
     }
 
     @Test
-    void overloadPrintsARowForEachPartyThatKeepsToTheContract() throws IOException {
+    void overloadPrintsARowForEachWellBehavedCaller() throws IOException {
         JsonArray rows = rows(
                 "overload", "--quick", "--times", "0.5", "--duration", "500ms", "--warm-up", "500ms", "--leases", "20");
         assertThat(rows).hasSize(3).allSatisfy(each -> {
@@ -270,7 +270,7 @@ final class BenchIT {
     }
 
     @Test
-    void fileOfTagsThatIsMissingIsComplainedOfByItsOption() {
+    void missingTagsFileErrorNamesTheOption() {
         TestingRun.Outcome outcome = TestingRun.of("bench", "thesis", "--tags", "nowhere");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("--tags: no such file: nowhere");
@@ -300,7 +300,7 @@ final class BenchIT {
                 "affinity --delay 5s",
                 "chain --rate 0"
             })
-    void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String command) {
+    void invalidOptionsAreRejectedBeforeAnythingStarts(String command) {
         TestingRun.Outcome outcome = TestingRun.of(("bench " + command).split(" "));
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.out()).isEmpty();

@@ -55,7 +55,7 @@ final class ChaosIT {
     }
 
     @Test
-    void servicesAreRegisteredAgainAfterAllNodesHaveLostEverything() {
+    void servicesReregisterAfterAllNodesLoseTheirData() {
         List<JsonObject> rows = run("amnesia");
         assertThat(rows).hasSize(1);
         JsonObject row = rows.get(0);

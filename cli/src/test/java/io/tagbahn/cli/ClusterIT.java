@@ -28,7 +28,7 @@ final class ClusterIT {
     private Path folder;
 
     @Test
-    void whatIsRegisteredThroughOneNodeIsFoundThroughAllAndOutlivesTheDeathOfOne() throws IOException {
+    void registrationIsVisibleOnAllNodesAndSurvivesANodeFailure() throws IOException {
         int port = FreePorts.next(3, PORT_STEP);
         try (TestingProcess cluster = TestingProcess.start(
                 folder, "cluster", "--nodes", "3", "--base-port", String.valueOf(port), "--data-dir", "nodes")) {
@@ -99,7 +99,7 @@ final class ClusterIT {
     }
 
     @Test
-    void clusterWithKeysGoesOnWhileTheyAreChangedAndANodeIsKilledAndComesBack() throws IOException {
+    void encryptedClusterSurvivesKeyRotationAndANodeRestart() throws IOException {
         int port = FreePorts.next(3, PORT_STEP);
         try (TestingProcess cluster = TestingProcess.start(
                 folder,
@@ -195,7 +195,7 @@ final class ClusterIT {
     }
 
     @Test
-    void clusterOfWhichANodeCannotStartSaysSoAndEnds() throws IOException {
+    void clusterExitsWithAnErrorIfANodeCannotStart() throws IOException {
         int port = FreePorts.next(2, PORT_STEP);
         try (ServerSocket taken = new ServerSocket(port + PORT_STEP, 1, InetAddress.getLoopbackAddress());
                 TestingProcess cluster =

@@ -40,7 +40,7 @@ final class CommandSyntaxTest {
     }
 
     @Test
-    void commandsAreThoseOfTheContract() {
+    void commandsMatchTheContract() {
         assertThat(grammar().getSubcommands().keySet())
                 .contains(
                         "demo",
@@ -59,7 +59,7 @@ final class CommandSyntaxTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void helpOfACommandTellsAllItsOptions(String command) {
+    void commandHelpListsAllOptions(String command) {
         Outcome help = TestingRun.of(command, "--help");
         assertThat(help.exitCode()).isZero();
         assertThat(help.err()).isEmpty();
@@ -85,7 +85,7 @@ final class CommandSyntaxTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void versionIsToldByEveryCommand(String command) {
+    void everyCommandPrintsTheVersion(String command) {
         Outcome outcome = TestingRun.of(command, "--version");
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out()).startsWith("tagbahn ");
@@ -149,14 +149,14 @@ final class CommandSyntaxTest {
     }
 
     @Test
-    void textThatIsNoUtf8IsNotTakenForATag() {
+    void nonUtf8ArgumentIsNotAcceptedAsATag() {
         Outcome outcome = TestingRun.of("owners", "caf\uFFFD");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("not valid UTF-8");
     }
 
     @Test
-    void argumentWithAnAtSignIsNoFile() {
+    void argumentWithAnAtSignIsNotReadAsAFile() {
         List<String> args = List.of("owners", "@/etc/hostname", "--registry", "127.0.0.1:1");
         assertThat(TestingRun.of(args.toArray(String[]::new)).err()).doesNotContain("Unmatched");
     }

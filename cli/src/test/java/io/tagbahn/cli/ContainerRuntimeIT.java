@@ -23,7 +23,7 @@ final class ContainerRuntimeIT {
     private Path folder;
 
     @Test
-    void javaOfTheImageRunsAWholeCluster() throws Exception {
+    void imageRuntimeRunsACluster() throws Exception {
         Path java = folder.resolve("java");
         assertThat(makeRuntime(java))
                 .as(Files.readString(folder.resolve("log")))

@@ -38,7 +38,7 @@ final class ContainersTest {
     }
 
     @Test
-    void imageHoldsTheDistributionThatTheLauncherBuildsAndStartsItWithoutAShell() {
+    void imageContainsTheDistributionAndStartsItWithoutAShell() {
         List<String> lines = ContainerFiles.instructions();
         String launcher = ContainerFiles.read("tagbahn");
         assertThat(launcher).contains("target=$root/cli/target\n").contains("dist=$target/tagbahn\n");
@@ -52,7 +52,7 @@ final class ContainersTest {
     }
 
     @Test
-    void nothingThatTheBuildNeedsIsLeftOutOfItsContext() {
+    void buildContextHasEverythingTheBuildNeeds() {
         List<String> ignored = ContainerFiles.read(".dockerignore").lines().toList();
         assertThat(ignored).contains(".git", "**/target");
         for (String needed : List.of(
@@ -87,7 +87,7 @@ final class ContainersTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void everyCommandIsOneThatTheCommandLineTakes(List<String> command) {
+    void everyCommandParses(List<String> command) {
         assertThat(CommandSyntaxTest.grammar()
                         .parseArgs(command.toArray(String[]::new))
                         .hasSubcommand())
@@ -115,7 +115,7 @@ final class ContainersTest {
 
     @ParameterizedTest
     @MethodSource("nodes")
-    void settingsOfANodeAreLegalAndItsPortsAreThoseOfTheImage(String name) {
+    void nodeSettingsAreValidAndMatchTheImagePorts(String name) {
         Service node = requireNonNull(ContainerFiles.services().get(name));
         Map<String, String> settings =
                 new HashMap<>(Map.of("node.listen", node.options("listen").get(0)));
@@ -135,7 +135,7 @@ final class ContainersTest {
     }
 
     @Test
-    void sampleRegistersWhatItSaysAndItsHealthCheckFindsIt(@TempDir Path data) {
+    void sampleHealthCheckFindsTheSampleRegistration(@TempDir Path data) {
         Service sample = requireNonNull(ContainerFiles.services().get("sample"));
         String registry = String.valueOf(sample.map("environment").get(RegistryOptions.VARIABLE));
         assertThat(Stream.of(registry.split(",", -1))

@@ -72,7 +72,7 @@ final class DeploymentsTest {
     }
 
     @Test
-    void everySettingOfTheExampleIsLegal() {
+    void everyExampleSettingIsValid() {
         Map<String, String> settings = example();
         assertThat(settings).containsKeys("node.listen", "cluster.seeds", "tls.cert", "http.listen", "dns.listen");
         assertThat(NodeConfig.parse(settings).listen().port()).isEqualTo(21300);
@@ -94,7 +94,7 @@ final class DeploymentsTest {
     }
 
     @Test
-    void podsStartNodesWithLegalSettingsOnThePortsThatTheyDeclare() {
+    void podsUseValidSettingsAndTheirDeclaredPorts() {
         Map<?, ?> set = requireNonNull(manifests().get("StatefulSet/tagbahn"));
         Map<?, ?> pod = map(at(set, "spec", "template", "spec"));
         Map<?, ?> container = map(list(pod.get("containers")).get(0));
@@ -140,7 +140,7 @@ final class DeploymentsTest {
     }
 
     @Test
-    void probesAskWhatTheHttpPortAnswers() {
+    void probesUseExistingHttpRoutes() {
         Map<?, ?> set = requireNonNull(manifests().get("StatefulSet/tagbahn"));
         Map<?, ?> container = map(
                 list(at(map(at(set, "spec", "template", "spec")), "containers")).get(0));

@@ -125,7 +125,7 @@ final class DiscoverCommandTest {
     }
 
     @Test
-    void explanationIsGivenWhenAskedFor() {
+    void explanationIsPrintedOnRequest() {
         String[] question = {"--statement", ":Obra :temUmGenero :Terror", "--ontology", ontology, "--explain"};
         List<String> json = new ArrayList<>(List.of(question));
         json.add("--json");
@@ -140,7 +140,7 @@ final class DiscoverCommandTest {
     }
 
     @Test
-    void conceptFindsWhatAdvertisesIt() {
+    void conceptFindsInstancesThatAdvertiseIt() {
         Outcome outcome = discover("--concept", ":Obra", "--ontology", ontology, "--json");
         assertThat(tags(outcome)).hasSize(3).allMatch(tag -> tag.contains("rdf-syntax-ns#type"));
         assertThat(match(outcome, 0).get("degree").getAsString()).isEqualTo("EXACT");
@@ -150,7 +150,7 @@ final class DiscoverCommandTest {
 
     @ParameterizedTest
     @CsvSource({"specialise,0", "SPECIALISE,0", "cover,1", "any,1"})
-    void modeDecidesWhatCounts(String mode, int found) {
+    void modeSelectsTheMatches(String mode, int found) {
         Outcome outcome =
                 discover("--concept", ":Terror", "--mode", mode, "--ontology", ontology, "--json", "--infer", "client");
         assertThat(outcome.exitCode())
@@ -167,7 +167,7 @@ final class DiscoverCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"registry", "client"})
-    void withoutAnOntologyOnlyIdenticalTermsMatchAndTheAnswerSaysSo(String where) {
+    void withoutAnOntologyOnlyIdenticalTermsMatchAndTheOutputSaysSo(String where) {
         Outcome outcome = discover("--statement", ":Livro * *", "--json", "--infer", where);
         assertThat(tags(outcome)).containsExactly(LIVRO);
         assertThat(outcome.json()
@@ -178,7 +178,7 @@ final class DiscoverCommandTest {
     }
 
     @Test
-    void tagsAndNamesAreFoundAsTheyAreSpelt() {
+    void tagsAndNamesAreFoundByExactSpelling() {
         Outcome outcome =
                 discover("--tag", ":Livro :temUmGenero :Terror", "--tag", "nothing", "--name", "service-3", "--json");
         assertThat(outcome.exitCode()).isZero();
@@ -230,7 +230,7 @@ final class DiscoverCommandTest {
             },
             delimiter = '|',
             quoteCharacter = '`')
-    void wrongUsageExitsWithTwoAndSaysWhatIsRight(String args, String expected) {
+    void usageErrorExitsWithTwoAndExplainsTheFix(String args, String expected) {
         Outcome outcome = discover(
                 Arrays.stream(args.split(" ")).map(arg -> arg.replace('_', ' ')).toArray(String[]::new));
         assertThat(outcome.exitCode()).isEqualTo(2);

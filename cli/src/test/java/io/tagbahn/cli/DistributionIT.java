@@ -29,7 +29,7 @@ final class DistributionIT {
     private Path folder;
 
     @Test
-    void demoFindsHorrorWorksWhereTheThesisSays() {
+    void demoReproducesTheThesisResult() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo", "--json")) {
             assertThat(demo.exitCode()).isZero();
             JsonObject document = JsonParser.parseString(demo.out()).getAsJsonObject();
@@ -53,7 +53,7 @@ final class DistributionIT {
     }
 
     @Test
-    void demoForPeopleTellsWhatMatchedWhyAndWhere() {
+    void demoTextOutputExplainsEachMatch() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo")) {
             assertThat(demo.exitCode()).isZero();
             assertThat(demo.out())
@@ -63,7 +63,7 @@ final class DistributionIT {
     }
 
     @Test
-    void keptDemoAnswersUntilItIsStopped() {
+    void keptDemoServesUntilStopped() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo", "--keep")) {
             String address = demo.awaitLine("Registry nodes run at ").replaceAll("\\.$", "");
             demo.awaitLine(":Livro :temUmGenero :Terror");
@@ -87,7 +87,7 @@ final class DistributionIT {
     }
 
     @Test
-    void nodeRunsUntilItIsTerminatedAndIsTheProcessThatWasStarted() {
+    void nodeRunsInTheLaunchedProcessUntilTerminated() {
         try (TestingProcess node =
                 TestingProcess.start(folder, "serve", "--listen", "127.0.0.1:0", "--set", "node.drain=1s")) {
             String address = node.awaitLine("ready ");
@@ -103,7 +103,7 @@ final class DistributionIT {
     }
 
     @Test
-    void nodesThatDifferInTheirPortsOnlyDoNotShareTheirData() throws IOException {
+    void nodesOnDifferentPortsUseSeparateDataDirectories() throws IOException {
         try (TestingProcess one = TestingProcess.start(folder, "serve", "--listen", "127.0.0.1:0", "--data-dir", "d");
                 TestingProcess two = TestingProcess.start(folder, "serve", "--listen", "127.0.0.1:0")) {
             String address = two.awaitLine("ready ");
@@ -151,7 +151,7 @@ final class DistributionIT {
     }
 
     @Test
-    void folderThatCannotBeWrittenIsEnough() throws IOException {
+    void runsFromAReadOnlyFolder() throws IOException {
         Path copy = folder.resolve("a folder");
         Path lib = TestingProcess.script().resolve("../../lib").normalize();
         Files.createDirectories(copy.resolve("bin"));
@@ -182,7 +182,7 @@ final class DistributionIT {
     }
 
     @Test
-    void javaThatIsMissingOrTooOldIsSaid() throws IOException {
+    void missingOrOldJavaIsReported() throws IOException {
         Path home = folder.resolve("old");
         Path old = home.resolve("bin");
         Files.createDirectories(old);

@@ -31,7 +31,7 @@ final class KeysTest {
     }
 
     @Test
-    void madeOnceThenChangedInThreeStepsThatSayWhatToDo() {
+    void keysAreCreatedOnceAndRotatedInThreeGuidedSteps() {
         Outcome made = keys("init", "--node", "a");
         assertThat(made.exitCode()).as(made.err()).isZero();
         assertThat(made.out()).isEqualTo(keys.resolve("nodes").resolve("a") + "\n");
@@ -59,7 +59,7 @@ final class KeysTest {
     }
 
     @Test
-    void keysThatAreNotThereAreNotChanged() {
+    void missingKeysCannotBeRotated() {
         Outcome rotated = keys("rotate");
         assertThat(rotated.exitCode()).isEqualTo(2);
         assertThat(rotated.err()).contains("contains no keys").contains("keys init");
@@ -67,7 +67,7 @@ final class KeysTest {
     }
 
     @Test
-    void wrongUsageIsRefusedBeforeAnythingIsMade() {
+    void usageErrorCreatesNothing() {
         assertThat(keys("init", "--node", "not an id").exitCode()).isEqualTo(2);
         assertThat(keys("init", "--cluster", "x".repeat(65)).exitCode()).isEqualTo(2);
         assertThat(keys("rotate", "--cluster", "x").exitCode()).isEqualTo(2);

@@ -108,7 +108,7 @@ final class LauncherIT {
     }
 
     @Test
-    void changedAndRemovedSourcesAreBuiltAnew() throws IOException {
+    void changedOrRemovedSourcesTriggerARebuild() throws IOException {
         Path other = source().resolveSibling("Other.java");
         Files.writeString(other, "class Other {}\n");
         try (TestingProcess first = start()) {
@@ -158,7 +158,7 @@ final class LauncherIT {
     }
 
     @Test
-    void missingCompilerIsSaid() {
+    void missingCompilerIsReported() {
         try (TestingProcess process = TestingProcess.start(
                 folder, launcher, Map.of("JAVA_HOME", folder.resolve("none").toString()))) {
             assertThat(process.exitCode()).isEqualTo(3);

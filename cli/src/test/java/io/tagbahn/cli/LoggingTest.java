@@ -22,7 +22,7 @@ class LoggingTest {
     }
 
     @Test
-    void lineOfJsonHoldsWhatTheLineOfTextDoes() {
+    void jsonLogLineHasTheSameContentAsText() {
         LogRecord entry = entry("a \"name\"\nand {another}");
         entry.setThrown(new IllegalStateException("boom"));
 
@@ -41,7 +41,7 @@ class LoggingTest {
     }
 
     @Test
-    void formIsTextOrJson() {
+    void formatIsTextOrJson() {
         assertThat(Logging.Format.of("json")).isEqualTo(Logging.Format.JSON);
         assertThatThrownBy(() -> Logging.Format.of("xml"))
                 .isInstanceOf(UsageError.class)

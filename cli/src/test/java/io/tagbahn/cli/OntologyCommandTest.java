@@ -132,7 +132,7 @@ class OntologyCommandTest {
     }
 
     @Test
-    void documentInAnotherCharacterSetIsGivenBackAsItWasPut() throws IOException {
+    void documentInAnotherCharsetIsReturnedUnchanged() throws IOException {
         byte[] document = """
                 <?xml version="1.0" encoding="ISO-8859-1"?>
                 <rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#"
@@ -155,7 +155,7 @@ class OntologyCommandTest {
     }
 
     @Test
-    void dryRunTellsWhatWouldChange() {
+    void dryRunReportsWhatWouldChange() {
         JsonObject receipt = run("ontology", "put", obras.toString(), "--dry-run", "--json")
                 .json()
                 .getAsJsonObject();

@@ -46,7 +46,7 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void nodeTellsItsState() {
+    void nodeReportsItsState() {
         Outcome outcome = TestingRun.at(node, "node", "--json");
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.err()).isEmpty();
@@ -82,7 +82,7 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void nothingRegisteredIsNothingFound() {
+    void emptyRegistryFindsNothing() {
         Outcome plain = TestingRun.at(node, "names");
         assertThat(plain.exitCode()).isEqualTo(1);
         assertThat(plain.out()).isEmpty();
@@ -100,7 +100,7 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void nodesAreNamedByOptionBeforeVariable() {
+    void registryOptionOverridesTheEnvironmentVariable() {
         Outcome outcome = new TestingRun()
                 .with(RegistryOptions.VARIABLE, "127.0.0.1:1")
                 .run("node", "--registry", node.address());
@@ -108,7 +108,7 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void anyOfSeveralNodesWillDo() {
+    void anyReachableNodeIsEnough() {
         assertThat(TestingRun.of("node", "--registry", "127.0.0.1:1," + node.address())
                         .exitCode())
                 .isZero();
@@ -160,7 +160,7 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void readerWhoLeavesIsNoErrorAndAFullDiskIs() {
+    void brokenPipeIsNotAnErrorButAFullDiskIs() {
         assertThat(runInto("Broken pipe").exitCode()).isZero();
         assertThat(runInto("Broken pipe").err()).isEmpty();
         assertThat(runInto("No space left on device").exitCode()).isEqualTo(3);

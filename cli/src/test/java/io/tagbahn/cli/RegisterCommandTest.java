@@ -94,7 +94,7 @@ final class RegisterCommandTest {
     }
 
     @Test
-    void registrationIsKeptUntilTheSignalAndThenTakenBack() {
+    void registrationIsKeptUntilTheSignalAndThenRemoved() {
         TestingRun kept = new TestingRun().with(RegistryOptions.VARIABLE, node.address());
         CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() -> kept.run(
                 "register", "--name", "films", "--address", "10.0.0.6:80", "--ttl", "1s", "--tag", "urn:film"));
@@ -109,7 +109,7 @@ final class RegisterCommandTest {
     }
 
     @Test
-    void takenPlaceIsReportedAndExitsWithTwo() {
+    void supersededRegistrationIsReportedAndExitsWithTwo() {
         TestingRun kept = new TestingRun().with(RegistryOptions.VARIABLE, node.address());
         CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(
                 () -> kept.run("register", "--name", "books", "--address", "10.0.0.5:8080", "--ttl", "1s"));
@@ -203,7 +203,7 @@ final class RegisterCommandTest {
     }
 
     @Test
-    void bytesThatAreNoUtf8AreRefusedWithTheirLine() {
+    void invalidUtf8IsRejectedWithItsLine() {
         Outcome outcome = new TestingRun()
                 .with(RegistryOptions.VARIABLE, node.address())
                 .input("urn:a\nurn:caf\u00e9\n".getBytes(StandardCharsets.ISO_8859_1))
@@ -262,7 +262,7 @@ final class RegisterCommandTest {
         "[::ffff:10.0.0.1]:80,10.0.0.1",
         "EXAMPLE.org:80,example.org"
     })
-    void legalAddressIsStoredInOneShape(String address, String host) {
+    void validAddressIsNormalized(String address, String host) {
         Outcome outcome =
                 run("register", "--once", "--name", "films", "--address", address, "--id", "films/10.0.0.6:80");
         assertThat(outcome.exitCode()).isZero();
@@ -296,7 +296,7 @@ final class RegisterCommandTest {
     }
 
     @Test
-    void whateverIdCanBeRegisteredCanBeRemoved() {
+    void everyRegistrableIdCanBeDeregistered() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         String[] pieces = {
@@ -333,7 +333,7 @@ final class RegisterCommandTest {
 
     @ParameterizedTest
     @CsvSource({"draining,1", "out-of-service,1", "OUT_OF_SERVICE,1", "up,0"})
-    void operatorsWordDecidesWhetherAnInstanceIsHandedOut(String status, int exitCode) {
+    void statusOverrideControlsDiscovery(String status, int exitCode) {
         assertThat(register().exitCode()).isZero();
         assertThat(run("set-status", "--id", "books/10.0.0.5:8080", status, "--reason", "a test")
                         .exitCode())

@@ -66,7 +66,7 @@ final class ServeCommandTest {
     // Numbers must not overflow.
     @ParameterizedTest
     @MethodSource("numericSettings")
-    void numberAtTheEdgeOfAnIntegerIsHonouredOrRefusedWithItsRange(String setting) {
+    void extremeIntegerIsAcceptedOrRejectedWithItsRange(String setting) {
         for (String number :
                 List.of("2147483647", "2147483648", "4294967296", "9223372036854775807", "9223372036854775808", "-1")) {
             String given = String.format(setting, number);
@@ -89,7 +89,7 @@ final class ServeCommandTest {
     }
 
     @Test
-    void dataGoWhereThePortSays() throws IOException {
+    void defaultDataDirectoryDependsOnThePort() throws IOException {
         int port = FreePorts.next();
         Outcome outcome = serve("--listen", "127.0.0.1:" + port);
         assertThat(outcome.exitCode()).as(outcome.err()).isZero();
@@ -102,7 +102,7 @@ final class ServeCommandTest {
     }
 
     @Test
-    void withoutAStateHomeDataGoBelowHome() throws IOException {
+    void dataDirectoryFallsBackToHomeWithoutAStateHome() throws IOException {
         int port = FreePorts.next();
         for (String ignored : List.of("", "relative")) {
             TestingRun run = new TestingRun().with("HOME", folder.toString()).with("XDG_STATE_HOME", ignored);
@@ -118,7 +118,7 @@ final class ServeCommandTest {
     }
 
     @Test
-    void optionsWinOverSingleSettingsAndThoseOverTheFile() throws IOException {
+    void optionsOverrideSingleSettingsWhichOverrideTheFile() throws IOException {
         Path file = folder.resolve("node.properties");
         Files.writeString(
                 file,
@@ -195,7 +195,7 @@ final class ServeCommandTest {
     }
 
     @Test
-    void takenPortIsSaidWithWhatToDo() throws IOException {
+    void portInUseIsReportedWithTheFix() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Outcome outcome = serve("--listen", "127.0.0.1:" + taken.getLocalPort());
             assertThat(outcome.exitCode()).isEqualTo(3);

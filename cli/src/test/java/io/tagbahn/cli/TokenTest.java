@@ -79,7 +79,7 @@ class TokenTest {
     }
 
     @Test
-    void firstTokenIsMadeByWhoeverMayWriteToTheDataDirectory() throws IOException {
+    void bootstrapTokenIsCreatedThroughTheDataDirectory() throws IOException {
         try (TestingNode node = node()) {
             Outcome without = TestingRun.at(node, "names");
             assertThat(without.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -94,7 +94,7 @@ class TokenTest {
     }
 
     @Test
-    void tokenIsMadeShownOnceListedAndRevoked() {
+    void tokenIsCreatedShownOnceListedAndRevoked() {
         try (TestingNode node = node()) {
             Path operator = operator(node);
             Outcome made = at(
@@ -162,7 +162,7 @@ class TokenTest {
     }
 
     @Test
-    void wrongInputIsTold() {
+    void invalidInputIsReported() {
         try (TestingNode node = node()) {
             Path operator = operator(node);
             assertThat(at(node, operator, "token", "create", "--scope", "write").err())
@@ -183,7 +183,7 @@ class TokenTest {
     }
 
     @Test
-    void clientTakesUpANewTokenFromItsFile() throws IOException {
+    void clientReloadsItsTokenFile() throws IOException {
         try (TestingNode node = node()) {
             Path operator = operator(node);
             Path file = folder.resolve("service");
@@ -216,7 +216,7 @@ class TokenTest {
     }
 
     @Test
-    void clientsSeeANewCertificateWithoutARestartAndBelieveNoOther() throws IOException, GeneralSecurityException {
+    void clientsSeeARenewedCertificateWithoutARestartAndTrustNoOther() throws IOException, GeneralSecurityException {
         TestingCertificates certificates = new TestingCertificates(folder.resolve("tls"));
         certificates.issue("first", "ip:127.0.0.1");
         more.put("tls.cert", certificates.certificate().toString());

@@ -77,14 +77,14 @@ class WatchCommandTest {
     }
 
     @Test
-    void itEndsAfterSoManyAnswers() {
+    void exitsAfterTheGivenNumberOfResults() {
         Outcome outcome = TestingRun.at(node, "watch", "--tag=nobody", "--changes=1");
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out()).isEqualTo("-- tags: 0 found\n");
     }
 
     @Test
-    void whatTheRegistryRefusesEndsIt() {
+    void exitsWhenTheRegistryRejectsTheWatch() {
         List<String> args = new ArrayList<>(List.of("watch"));
         for (int i = 0; i <= 10_000; i++) {
             args.add("--tag=t" + i);
@@ -96,7 +96,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void whatIsOddAboutAnAnswerIsTold() {
+    void resultWarningsArePrinted() {
         Outcome outcome = TestingRun.at(node, "watch", "--concept=urn:x:unheard-of", "--changes=1");
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out()).contains("0 found");

@@ -17,7 +17,7 @@ class HealthCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp", "http=/", "http=/ready?full=1&x=%20", "grpc", "grpc=obras.v1.Obras"})
-    void textOfAProbeReadsBack(String text) {
+    void probeTextRoundTrips(String text) {
         assertThat(HealthProbe.parse(text).text()).isEqualTo(text);
     }
 
@@ -35,12 +35,12 @@ class HealthCheckTest {
                 "grpc=a b",
                 "http://10.0.0.1/"
             })
-    void probeThatIsNoneIsRefused(String text) {
+    void invalidProbeIsRejected(String text) {
         assertThatThrownBy(() -> HealthProbe.parse(text)).isInstanceOf(InvalidArgument.class);
     }
 
     @Test
-    void hostHeaderHoldsAHostAndNoMore() {
+    void hostHeaderAllowsOnlyAHost() {
         assertThat(new HealthProbe.Http("/", "obras.example:8080").host()).isEqualTo("obras.example:8080");
         assertThatThrownBy(() -> new HealthProbe.Http("/", "a\r\nB: c")).isInstanceOf(InvalidArgument.class);
     }
@@ -62,7 +62,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void checkedPortIsOneOfTheInstancesOwn() {
+    void checkedPortMustBelongToTheInstance() {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withNamedPorts(Map.of("admin", 81));
         assertThat(instance.withCheck(TCP).checkedPort()).isEqualTo(80);
@@ -71,7 +71,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void sameIsCheckedWhereNothingElseIsAskedOrElsewhere() {
+    void checksAreTheSameIfProbeAndTargetAreUnchanged() {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withCheck(TCP);
         assertThat(instance.withWeight(3).isCheckedAs(instance)).isTrue();

@@ -13,7 +13,7 @@ class HostTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "10.0.100.1", "255.255.255.255"})
-    void dottedQuadIsItsAddress(String text) {
+    void dottedQuadIsAnAddress(String text) {
         assertThat(Host.parse(text).address().orElseThrow().getHostAddress()).isEqualTo(text);
     }
 
@@ -30,12 +30,12 @@ class HostTest {
                 "1.2.3.256",
                 "1.2.3.4294967297"
             })
-    void whatOnlyLooksLikeOneIsRefused(String text) {
+    void malformedDottedQuadIsRejected(String text) {
         assertThatThrownBy(() -> Host.parse(text)).isInstanceOf(InvalidArgument.class);
     }
 
     @Test
-    void nameMayBeginLikeOne() {
+    void hostNameMayStartLikeADottedQuad() {
         assertThat(Host.parse("1.2.3.4.example").address()).isEmpty();
     }
 }

@@ -35,7 +35,7 @@ class TagPatternTest {
                 "* <urn:p> *",
                 "<urn:s> * *",
             })
-    void termsOfAStatementMayBeOpen(String text) {
+    void statementTermsMayBeWildcards(String text) {
         TagPattern pattern = TagPattern.parse(text);
         assertThat(pattern).isInstanceOf(TagPattern.Shape.class);
         assertThat(pattern.spelling()).isEqualTo(text);
@@ -43,7 +43,7 @@ class TagPatternTest {
     }
 
     @Test
-    void anyTypeOfAnythingIsAShape() {
+    void typeWithWildcardSubjectAndObjectIsValid() {
         assertThat(TagPattern.parse("* a *").spelling())
                 .isEqualTo("* <http://www.w3.org/1999/02/22-rdf-syntax-ns#type> *");
     }

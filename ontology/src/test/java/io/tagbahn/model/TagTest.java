@@ -41,7 +41,7 @@ class TagTest {
                 "<urn:s> \t <urn:p>\t<urn:o> .",
                 "<urn:s> <urn:\\u0070> <\\U00000075rn:o> . ",
             })
-    void statementHasOneSpelling(String text) {
+    void statementHasOneCanonicalForm(String text) {
         assertThat(Tag.parse(text).spelling()).isEqualTo("<urn:s> <urn:p> <urn:o>");
     }
 
@@ -225,7 +225,7 @@ class TagTest {
                 "\uD83D",
                 "\uDE00\uD83D",
             })
-    void badEscapeIsRefusedWhereverItStandsWithItsPosition(String escape) {
+    void badEscapeIsRejectedAnywhereWithItsPosition(String escape) {
         for (String text : List.of(
                 "<urn:a" + escape + ">",
                 "<urn:s> <urn:p" + escape + "> <urn:o>",
@@ -251,7 +251,7 @@ class TagTest {
     }
 
     @Test
-    void parsingTheSpellingGivesTheTagBack() {
+    void canonicalFormRoundTrips() {
         for (long seed = 0; seed < 20_000; seed++) {
             Tag tag = new RandomTags(seed).next();
             assertThat(Tag.parse(tag.spelling())).as("seed %d", seed).isEqualTo(tag);
@@ -260,7 +260,7 @@ class TagTest {
     }
 
     @Test
-    void tagMayHave8192BytesAsGivenAndAsSpelt() {
+    void inputAndCanonicalFormAreLimitedTo8192Bytes() {
         String longest = "urn:" + "x".repeat(8188);
         assertThat(Tag.parse(longest).spelling()).isEqualTo(longest);
         assertThatThrownBy(() -> Tag.parse(longest + "x")).hasMessageContaining("8192 bytes");
@@ -273,7 +273,7 @@ class TagTest {
     }
 
     @Test
-    void iriThatIsLegalButNotInNormalFormIsWarnedOf() {
+    void nonNormalizedIriGivesAWarning() {
         assertThat(TagWarning.allOf(Tag.parse("http://example.org/obras#Livro")))
                 .isEmpty();
         assertThat(TagWarning.allOf(Tag.parse("orders"))).isEmpty();
@@ -304,7 +304,7 @@ class TagTest {
     }
 
     @Test
-    void tagsOfAListAreWhatEachIsByItself() {
+    void listParsesLikeItsIndividualTags() {
         List<String> texts = List.of(
                 "<urn:a> <urn:p> <urn:b>",
                 "<urn:a> <urn:p> <URN:c>",

@@ -28,7 +28,7 @@ class CaseStudyTest {
             hostOfTag.keySet().stream().map(Tag::parse).toList());
 
     @Test
-    void horrorWorksAreFoundWhereBooksAndFilmsAre() {
+    void horrorWorksMatchBooksAndFilms() {
         List<String[]> queries = rows("queries.tsv");
         assertThat(queries).hasSize(1);
         String[] query = queries.get(0);
@@ -89,7 +89,7 @@ class CaseStudyTest {
     }
 
     @Test
-    void nearMissIsToldWhereNothingMatches() {
+    void nearMissIsReportedIfNothingMatches() {
         TagPattern books = TagPattern.parse("<" + EX + "Livro> <" + EX + "temUmGenero> <" + EX + "Genero>");
         assertThat(index.match(MatchQuery.of(books).inMode(MatchMode.COVER)).diagnostics())
                 .singleElement()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ClosureChangeTest {
 
     @Test
-    void tagsThatGainAndLoseAreCountedAndNamed() {
+    void gainedAndLostMatchesAreCountedAndNamed() {
         Closure before = Closure.of(List.of(TestOntologies.turtle(":A rdfs:subClassOf :B . :p owl:inverseOf :q .")));
         Closure after = Closure.of(List.of(TestOntologies.turtle(":A rdfs:subClassOf :C . :i a :C .")));
         ClosureChange change = ClosureChange.between(
@@ -39,7 +39,7 @@ class ClosureChangeTest {
     }
 
     @Test
-    void termAnswersForExactlyTheConceptsWhoseQueriesFindIt() {
+    void termMatchesExactlyTheConceptsWhoseQueriesFindIt() {
         for (long seed = 0; seed < 200; seed++) {
             Closure closure = Closure.of(
                     List.of(TestOntologies.turtle(RandomOntology.small(seed).turtle())));

@@ -63,7 +63,7 @@ class ClosureTest {
                 ":A owl:disjointWith :B .|",
                 ":A rdfs:subClassOf :X . :B rdfs:subClassOf :X .|",
             })
-    void termIsNarrowerExactlyByTheAxiomsThatAreUsed(String axioms, String expected) {
+    void onlySupportedAxiomsMakeATermNarrower(String axioms, String expected) {
         TagIndex index = TagIndex.of(Closure.of(List.of(TestOntologies.turtle(axioms))), List.of(tag("A")));
         List<Match> matches = index.match(
                         MatchQuery.of(new TagPattern.Concept(tag("B"))).inMode(MatchMode.ANY))
@@ -86,7 +86,7 @@ class ClosureTest {
                 ":p owl:inverseOf :r . :r owl:inverseOf :q .|",
                 ":q rdfs:subPropertyOf :p .|",
             })
-    void subjectAndObjectChangePlacesByInverseAndSymmetricProperties(String axioms, String expected) {
+    void inverseAndSymmetricPropertiesSwapSubjectAndObject(String axioms, String expected) {
         Closure closure = Closure.of(List.of(TestOntologies.turtle(axioms)));
         TagIndex index = TagIndex.of(closure, List.of(Tag.parse("<urn:b> <" + EX + "q> <urn:a>")));
         TagPattern pattern = TagPattern.parse("<urn:a> <" + EX + "p> <urn:b>");
@@ -96,7 +96,7 @@ class ClosureTest {
     }
 
     @Test
-    void positionsThatDisagreeOverlap() {
+    void mixedNarrowerAndBroaderPositionsGiveOverlap() {
         Closure closure = Closure.of(List.of(TestOntologies.turtle(
                 ":S1 rdfs:subClassOf :S2 . :O1 rdfs:subClassOf :O2 . :O2 rdfs:subClassOf :O3 .")));
         TagIndex index = TagIndex.of(closure, List.of(Tag.parse("<" + EX + "S1> <urn:p> <" + EX + "O3>")));
@@ -115,7 +115,7 @@ class ClosureTest {
     }
 
     @Test
-    void termOnBothSidesCountsWithItsShorterWay() {
+    void termReachableBothWaysUsesTheShorterPath() {
         Closure closure = Closure.of(
                 List.of(
                         TestOntologies.turtle(
@@ -128,7 +128,7 @@ class ClosureTest {
     }
 
     @Test
-    void explanationLeadsFromWhatWasAskedToTheTag() {
+    void explanationLeadsFromTheQueryToTheTag() {
         Closure closure = Closure.of(List.of(
                 TestOntologies.turtle(":A rdfs:subClassOf :B . :B owl:sameAs :C . :C rdfs:subClassOf :D . :i a :A .")));
         TagIndex index = TagIndex.of(closure, List.of(tag("i")));
@@ -188,7 +188,7 @@ class ClosureTest {
     }
 
     @Test
-    void documentMayBeHeldToItsOwnNamespace() {
+    void documentCanBeRestrictedToItsNamespace() {
         Ontology foreign = TestOntologies.turtle(
                 "http://example.org/other",
                 ":A rdfs:subClassOf :B . <http://example.org/other#X> rdfs:subClassOf :B .");
@@ -206,7 +206,7 @@ class ClosureTest {
     }
 
     @Test
-    void versionIdentifiesTheSetWhateverItsOrder() {
+    void versionIsIndependentOfDocumentOrder() {
         Ontology one = TestOntologies.turtle("http://example.org/one", ":A a :B .");
         Ontology two = TestOntologies.turtle("http://example.org/two", ":A a :B .");
         Ontology changed = TestOntologies.turtle("http://example.org/two", ":A a :C .");
@@ -219,7 +219,7 @@ class ClosureTest {
     }
 
     @Test
-    void unknownTermIsWarnedOf() {
+    void unknownTermGivesAWarning() {
         Closure closure = Closure.of(List.of(TestOntologies.obras()));
         assertThat(closure.warnings(Tag.parse("<http://example.org/obras#Obra> a <urn:unknown>")))
                 .singleElement()

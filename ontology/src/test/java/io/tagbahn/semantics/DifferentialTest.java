@@ -28,7 +28,7 @@ class DifferentialTest {
     private static final int CASES = Integer.getInteger("tagbahn.differential.cases", 1);
 
     @Test
-    void smallOntologiesOfEveryAxiomKindAnswerAsTheOracle() {
+    void smallOntologiesOfEveryAxiomKindMatchTheOracle() {
         for (long seed = 0; seed < 500L * CASES; seed++) {
             RandomOntology random = RandomOntology.small(seed);
             List<Ontology> ontologies = List.of(
@@ -41,7 +41,7 @@ class DifferentialTest {
     }
 
     @Test
-    void changedIndexAnswersAsOneMadeAnew() {
+    void updatedIndexMatchesARebuiltOne() {
         for (long seed = 0; seed < 60L * CASES; seed++) {
             RandomOntology random = RandomOntology.small(seed);
             List<Ontology> ontologies = List.of(TestOntologies.turtle(random.turtle()));
@@ -62,7 +62,7 @@ class DifferentialTest {
     }
 
     @Test
-    void realOntologiesAnswerAsTheOracle() {
+    void realOntologiesMatchTheOracle() {
         real("wine and food", List.of(TestOntologies.wine(), TestOntologies.food()), 150, 40);
         real("pizza", List.of(TestOntologies.pizza()), 150, 40);
         real("SAREF", List.of(TestOntologies.saref()), 150, 40);

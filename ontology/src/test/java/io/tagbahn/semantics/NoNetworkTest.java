@@ -130,7 +130,7 @@ class NoNetworkTest {
     }
 
     @Test
-    void anyOtherPartOfJenaIsRefusedTheNetworkAsWell() {
+    void restOfJenaHasNoNetworkAccessEither() {
         Jena.start();
         assertThatThrownBy(() -> RDFDataMgr.read(GraphFactory.createDefaultGraph(), address + "/html"))
                 .hasStackTraceContaining("nothing is fetched");

@@ -47,7 +47,7 @@ class OntologyParserTest {
         "sosa-2017.nt, http://www.w3.org/ns/sosa/",
         "foaf.nt, http://xmlns.com/foaf/0.1/",
     })
-    void realOntologiesLoadAsJenaAloneReadsThem(String file, String iri) {
+    void realOntologiesParseAsInPlainJena(String file, String iri) {
         Ontology ontology = TestOntologies.load(file, iri);
         Graph plain = GraphFactory.createDefaultGraph();
         RDFParser.source(new ByteArrayInputStream(TestOntologies.bytes("/ontologies/" + file)))
@@ -70,7 +70,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void everyFormatSaysTheSame() {
+    void allFormatsGiveTheSameOntology() {
         List<Ontology> documents = List.of(
                 parse(RdfFormat.TURTLE, "@prefix : <#> . :A a :B ; :p 'x' ."),
                 parse(
@@ -145,7 +145,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void bytesThatAreNoUtf8AreRefusedWithTheirPosition() {
+    void invalidUtf8IsRejectedWithItsPosition() {
         byte[] document = "<urn:s> <urn:p> \"a\" .\n<urn:s> <urn:p> \"é\" .".getBytes(StandardCharsets.ISO_8859_1);
         for (RdfFormat format : List.of(RdfFormat.TURTLE, RdfFormat.N_TRIPLES, RdfFormat.JSON_LD)) {
             assertThatThrownBy(() -> new OntologyParser().parse(BASE, format, document))
@@ -310,7 +310,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void internalEntitiesMeanWhatTheyMeanInXml() {
+    void internalEntitiesFollowXmlSemantics() {
         String document = "<?xml version=\"1.0\"?>\n"
                 + "<!DOCTYPE rdf:RDF [\n<!-- ' > -->\n<!ENTITY e 'http://example.org/t#'>\n"
                 + "<!ENTITY both '&e;&amp;\"&#39;>&lt;'> <!ENTITY e 'ignored'>\n]>\n"
@@ -327,7 +327,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void manyInternalEntitiesAreTaken() {
+    void manyInternalEntitiesAreAccepted() {
         StringBuilder document =
                 new StringBuilder("<!DOCTYPE rdf:RDF [<!ENTITY e 'http://example.org/t#'>]>" + RDF_ROOT);
         for (int i = 0; i < 15_000; i++) {
@@ -358,7 +358,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void prefixDoesNotMakeAnIriOfAnyLength() {
+    void expandedIriLengthIsBounded() {
         String longest = "http://example.org/" + "x".repeat(OntologyLimits.IRI_CHARS_MAX - 20) + "/";
         assertThat(parse(RdfFormat.TURTLE, "@prefix p: <" + longest + "> . p: p: p: .")
                         .triples())
@@ -372,7 +372,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void shortDocumentDoesNotBecomeLongByItsPrefixes() {
+    void prefixExpansionIsBounded() {
         String prefix = "http://example.org/" + "x".repeat(5_000) + "/";
         StringBuilder turtle = new StringBuilder("@prefix p: <" + prefix + "> .\n");
         StringBuilder json = new StringBuilder("{\"\\u0040context\":{\"p\":\"" + prefix + "\"},\"@graph\":[");
@@ -385,7 +385,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void contextWithAnEndlessTextIsRefused() {
+    void contextWithOversizedTextIsRejected() {
         String text = "http://example.org/" + "x".repeat(OntologyLimits.IRI_CHARS_MAX);
         assertThat(refusal(RdfFormat.JSON_LD, "{\"@context\":{\"@vocab\":\"" + text + "\"},\"@id\":\"urn:x\"}"))
                 .hasMessageContaining("exceeds the limit of 8192");
@@ -417,7 +417,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void mediaTypesAndEndingsNameTheFormat() {
+    void formatIsDetectedFromMediaTypeAndExtension() {
         assertThat(RdfFormat.ofMediaType("text/turtle; charset=utf-8")).isEqualTo(RdfFormat.TURTLE);
         assertThat(RdfFormat.ofFileName("pizza.owl.rdf")).contains(RdfFormat.RDF_XML);
         assertThat(RdfFormat.ofFileName("readme.md")).isEmpty();
@@ -450,7 +450,7 @@ class OntologyParserTest {
 
     /** Each prefix is short and extends the previous one; the last expands to nearly half a megabyte. */
     @Test
-    void jsonContextsWhosePrefixesBuildOnOneAnotherAreRefusedByWhatTheyComeTo() {
+    void chainedJsonPrefixesAreLimitedByExpandedSize() {
         String suffix = "x".repeat(150);
         for (String context : List.of("%s", "\"p%d\":{\"@id\":%s}")) {
             StringBuilder contexts = new StringBuilder("\"p0\":\"http://example.org/\"");
@@ -474,7 +474,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void jsonContextsThatGoRoundInACircleAreTakenForAllThatTheyHold() {
+    void cyclicJsonContextsCountWithTheirFullSize() {
         String suffix = "x".repeat(150);
         String contexts = "[{\"p\":\"http://example.org/\"}"
                 + (",{\"q\":\"p:" + suffix + "\"},{\"p\":\"q:" + suffix + "\"}").repeat(1_000)
@@ -487,7 +487,7 @@ class OntologyParserTest {
     }
 
     @Test
-    void jsonVocabulariesThatAreAppendedToOneAnotherAreRefusedByWhatTheyComeTo() {
+    void chainedJsonVocabulariesAreLimitedByExpandedSize() {
         String contexts = "[{\"@vocab\":\"http://example.org/\"}"
                 + (",{\"@vocab\":\"" + "x".repeat(150) + "\"}").repeat(1_000) + "]";
         String uses = "{\"@id\":\"urn:a\",\"l\":\"y\"},".repeat(5_000) + "{}";

@@ -39,7 +39,7 @@ class CallbacksTest {
     }
 
     @Test
-    void stageCompletesAlsoWhereTooManyTasksWait() {
+    void stageCompletesEvenIfTheQueueIsFull() {
         CountDownLatch release = new CountDownLatch(1);
         Callbacks callbacks = full(release);
         assertThat(callbacks.on(CompletableFuture.completedFuture(7)).toCompletableFuture())
@@ -49,7 +49,7 @@ class CallbacksTest {
     }
 
     @Test
-    void eventIsDroppedWhereTooManyTasksWait() {
+    void eventIsDroppedIfTheQueueIsFull() {
         CountDownLatch release = new CountDownLatch(1);
         Callbacks callbacks = full(release);
         AtomicInteger told = new AtomicInteger();
@@ -60,7 +60,7 @@ class CallbacksTest {
     }
 
     @Test
-    void stageCompletesAlsoWhereTheClientIsClosed() {
+    void stageCompletesEvenIfTheClientIsClosed() {
         Callbacks callbacks = Callbacks.onThread("closed");
         callbacks.close();
         assertThat(callbacks.on(CompletableFuture.completedFuture(7)).toCompletableFuture())
@@ -68,7 +68,7 @@ class CallbacksTest {
     }
 
     @Test
-    void failureReachesTheStageWithoutItsWrappings() {
+    void failureReachesTheStageUnwrapped() {
         Callbacks callbacks = new Callbacks(new DirectExecutor());
         Unreachable failure = new Unreachable("gone");
         CompletableFuture<Integer> failed = CompletableFuture.failedFuture(new CompletionException(failure));
@@ -77,7 +77,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whatTheCallerCannotKnowIsToldInTheWordsOfTheRegistry() {
+    void unexpectedFailureIsReportedAsARegistryException() {
         assertThat(Failures.of(new CompletionException(new RejectedExecutionException())))
                 .isInstanceOf(Overloaded.class);
         assertThat(Failures.of(new IllegalStateException("broken")))

@@ -126,7 +126,7 @@ class ClientLoadSimulationTest {
         "10, RETRY_AFTER",
         "10, STOP"
     })
-    void anOverloadedRegistryGetsNoMoreThanAFifthOnTopAndStaysBusyWithWorkThatCounts(int times, Signal signal) {
+    void retriesAddAtMostAFifthToAnOverloadAndGoodputHolds(int times, Signal signal) {
         double sustainable = 300;
         RegistryClientConfig config = RegistryClientConfig.defaults();
         crowd(100, sustainable, signal, config.withKept(config.kept().none()));
@@ -154,7 +154,7 @@ class ClientLoadSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"1, 2", "1, 10", "4, 5"})
-    void aFewBusyClientsThatAreAskedToWaitDoNotLeaveTheRegistryIdle(int count, int times) {
+    void retryAfterDoesNotLeaveTheRegistryIdle(int count, int times) {
         double sustainable = 1_500;
         RegistryClientConfig config = RegistryClientConfig.defaults();
         queueSeconds = 0.02;
@@ -183,7 +183,7 @@ class ClientLoadSimulationTest {
     }
 
     @Test
-    void afterAnOutageOfAMinuteNoStormComesAndAllAnswersAreFreshWithinFiveSeconds() {
+    void outageCausesNoRetryStormAndResultsAreFreshWithinFiveSeconds() {
         RegistryClientConfig config = RegistryClientConfig.defaults();
         Duration interval = Duration.ofSeconds(4);
         crowd(300, 1e6, Signal.STOP, config.withKept(config.kept().withRefreshEvery(interval)));

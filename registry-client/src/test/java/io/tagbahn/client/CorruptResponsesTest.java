@@ -91,7 +91,7 @@ class CorruptResponsesTest {
 
     @ParameterizedTest
     @EnumSource(value = CorruptingProxy.Way.class, mode = EnumSource.Mode.EXCLUDE, names = "AS_IT_IS")
-    void withoutAnotherNodeItIsAFailureAndOverSoon(CorruptingProxy.Way way) {
+    void failsQuicklyWithoutAnotherNode(CorruptingProxy.Way way) {
         try (RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address())
                 .withCall(CallConfig.defaults().withReadTimeout(DEADLINE).withWriteTimeout(DEADLINE))
                 .withLease(LeaseConfig.defaults().withCloseTimeout(DEADLINE))
@@ -112,7 +112,7 @@ class CorruptResponsesTest {
     @EnumSource(
             value = CorruptingProxy.Way.class,
             names = {"GARBAGE", "HALF", "HTTP", "OF_ANOTHER_CALL", "WITHOUT_END"})
-    void keptAnswersStayAndAreRefreshedAgain(CorruptingProxy.Way way) {
+    void cachedResultsSurviveAndAreRefreshed(CorruptingProxy.Way way) {
         RegistryClientConfig config = TestNodes.patient(proxy.address());
         try (RegistryClient service = RegistryClient.connect(TestNodes.patient(node));
                 RegistryClient client = RegistryClient.connect(

@@ -79,7 +79,7 @@ class DiscoveryCacheFileTest {
     }
 
     @Test
-    void whatWasWrittenIsReadAndHasAgedMeanwhile() throws Exception {
+    void entriesRoundTripAndAgeOnDisk() throws Exception {
         file.write(answers());
         now = now.plusSeconds(60);
         List<CachedResult<?>> read = file.read();
@@ -92,19 +92,19 @@ class DiscoveryCacheFileTest {
     }
 
     @Test
-    void aClockThatWasSetBackMakesNoAnswerYoungerThanNow() throws Exception {
+    void clockSetBackGivesNoNegativeAge() throws Exception {
         file.write(answers());
         now = now.minusSeconds(3_600);
         assertThat(file.read()).allSatisfy(good -> assertThat(good.age()).isZero());
     }
 
     @Test
-    void whereThereIsNoFileThereAreNoAnswers() {
+    void missingFileGivesAnEmptyCache() {
         assertThat(file.read()).isEmpty();
     }
 
     @Test
-    void aFileThatWasDamagedAnywhereIsNotUsed() throws Exception {
+    void corruptFileIsIgnored() throws Exception {
         file.write(answers());
         byte[] whole = Files.readAllBytes(path);
         SplittableRandom random = new SplittableRandom(9);
@@ -123,7 +123,7 @@ class DiscoveryCacheFileTest {
     }
 
     @Test
-    void anotherVersionAndSomethingElseAreNotUsed() throws Exception {
+    void otherVersionsAndFormatsAreIgnored() throws Exception {
         file.write(answers());
         byte[] whole = Files.readAllBytes(path);
         whole[7]++; // the version, which the checksum doesn't cover
@@ -134,7 +134,7 @@ class DiscoveryCacheFileTest {
     }
 
     @Test
-    void longerFilesThanMayBeAreNeitherReadNorWritten() throws Exception {
+    void oversizedFilesAreNeitherReadNorWritten() throws Exception {
         file.write(answers());
         byte[] before = Files.readAllBytes(path);
         DiscoveryCacheFile small = new DiscoveryCacheFile(path, before.length - 1, () -> now);
@@ -144,7 +144,7 @@ class DiscoveryCacheFileTest {
     }
 
     @Test
-    void writingLeavesNothingElseBehind() throws Exception {
+    void writingLeavesNoTemporaryFiles() throws Exception {
         file.write(answers());
         file.write(answers());
         try (Stream<Path> files = Files.list(folder)) {

@@ -83,7 +83,7 @@ class DiscoveryCacheTest {
     // ------------------------------------------------------------ lookup on every call
 
     @Test
-    void whereTheRegistryIsGoneTheLastGoodAnswerStandsInWithItsAge() {
+    void outageServesTheLastGoodResultWithItsAge() {
         SimulatedClient client = client(ASKING);
         assertThat(ask(client).join().freshness().stale()).isFalse();
         client.timer.run(Duration.ofSeconds(60));
@@ -97,7 +97,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void whatTheRegistryRejectsOrAnswersWrongIsNoWordOnTheHostsEither() {
+    void rejectionOrBadResponseServesTheCachedResult() {
         SimulatedClient client = client(ASKING);
         fill(client);
         for (RegistryException failure : List.of(
@@ -110,7 +110,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void mistakesOfTheCallerAreNotAnsweredFromMemory() {
+    void callerErrorsAreNotServedFromTheCache() {
         SimulatedClient client = client(ASKING);
         fill(client);
         InvalidArgument refusal = new InvalidArgument("serviceName", "is none");
@@ -119,7 +119,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void withNothingKeptTheFailureIsTold() {
+    void failureIsThrownIfNothingIsCached() {
         SimulatedClient client = client(ASKING);
         down(client, true);
         assertThat(SimulatedClient.failure(ask(client))).isInstanceOf(Unreachable.class);
@@ -131,7 +131,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void theRegistrysWordThatThereIsNobodyReplacesWhatIsKept() {
+    void emptyResultReplacesTheCachedOne() {
         SimulatedClient client = client(ASKING);
         fill(client);
         hosts(client);
@@ -141,7 +141,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void aRegistryThatComesBackEmptyIsNotBelievedUntilServicesHaveHadTheTimeToRegister() {
+    void emptyRestartedRegistryIsNotTrustedDuringTheGracePeriod() {
         SimulatedClient client = client(ASKING);
         fill(client);
         down(client, true);
@@ -161,7 +161,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void anIncompleteAnswerIsNotKeptInPlaceOfACompleteOne() {
+    void incompleteResultDoesNotReplaceACompleteOne() {
         SimulatedClient client = client(ASKING);
         fill(client);
         degraded(client, true);
@@ -172,7 +172,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void anIncompleteAnswerThatLacksNothingIsKept() {
+    void incompleteResultWithAllKnownInstancesIsCached() {
         SimulatedClient client = client(ASKING);
         fill(client);
         degraded(client, true);
@@ -183,7 +183,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void incompleteAnswersThatStayIncompleteAreBelievedInTime() {
+    void persistentlyIncompleteResultsAreEventuallyAccepted() {
         SimulatedClient client = client(ASKING);
         fill(client);
         degraded(client, true);
@@ -196,7 +196,7 @@ class DiscoveryCacheTest {
     // ------------------------------------------------------------ capacity
 
     @Test
-    void pastTheirNumberThoseUsedLongestAgoGo() {
+    void entryLimitEvictsTheLeastRecentlyUsed() {
         SimulatedClient client = client(ASKING.withMax(3, 1 << 20));
         for (String name : List.of("a", "b", "c", "a", "d")) {
             begin(client, name);
@@ -214,7 +214,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void anAnswerThatIsTooLargeToBeKeptDrivesNoOtherOut() {
+    void oversizedResultEvictsNothing() {
         SimulatedClient client = client(ASKING.withMax(1_000, 20_000));
         fill(client);
         hosts(client, IntStream.rangeClosed(1, 500).toArray());
@@ -225,7 +225,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void theirBytesAreBoundedAsWell() {
+    void cacheBytesAreBounded() {
         SimulatedClient client = client(ASKING.withMax(1_000, 20_000));
         for (int i = 0; i < 100; i++) {
             begin(client, "s" + i);
@@ -238,7 +238,7 @@ class DiscoveryCacheTest {
     // ------------------------------------------------------------ served from memory
 
     @Test
-    void theLoadDoesNotDependOnHowOftenIsAsked() {
+    void registryLoadIsIndependentOfTheLookupRate() {
         int[] lookups = new int[2];
         for (int often = 0; often < 2; often++) {
             SimulatedClient client = client(REMEMBERING);
@@ -255,7 +255,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void callsThatComeTogetherAskOnce() {
+    void concurrentLookupsShareOneRequest() {
         SimulatedClient client = client(REMEMBERING);
         List<CompletableFuture<ServicePeers>> answers =
                 IntStream.range(0, 100).mapToObj(i -> client.kept.lookup(BOOKS)).toList();
@@ -275,7 +275,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void thatThereIsNobodyIsRememberedAsWell() {
+    void emptyResultIsCached() {
         SimulatedClient client = client(REMEMBERING);
         hosts(client);
         fill(client);
@@ -289,7 +289,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void whatIsNotAskedForAnyMoreIsNotRefreshedAndAskedForAnewWhereItIs() {
+    void idleEntryIsNotRefreshedUntilItIsUsedAgain() {
         SimulatedClient client = client(REMEMBERING.withIdleAfter(Duration.ofSeconds(20)));
         fill(client);
         client.timer.run(Duration.ofSeconds(30));
@@ -304,7 +304,7 @@ class DiscoveryCacheTest {
 
     /** One refresh fails in various ways while the list changes. The new list must still appear in time. */
     @Test
-    void afterARefreshThatFailedFurtherOnesAreTried() {
+    void refreshesContinueAfterAFailure() {
         List<RegistryException> failures = List.of(
                 new Overloaded("busy", Signal.TRY_ELSEWHERE, Optional.empty()),
                 new Overloaded("busy", Signal.STOP, Optional.empty()),
@@ -330,7 +330,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void afterARefreshThatTimedOutFurtherOnesAreTried() {
+    void refreshesContinueAfterATimeout() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         client.nodes.forEach(node -> node.hung = true);
@@ -344,7 +344,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void whileTheRegistryIsGoneItIsAskedNoMoreOftenThanBefore() {
+    void outageDoesNotIncreaseTheRequestRate() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         down(client, true);
@@ -360,7 +360,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void whatTheRegistryHasNotConfirmedIsMarkedAlsoWhereItCanBeAsked() {
+    void unconfirmedResultIsMarkedEvenIfTheRegistryIsReachable() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         down(client, true);
@@ -378,7 +378,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void refreshesGoOnThoughTheRegistryHasAskedForADayOfRest() {
+    void refreshesContinueDespiteARetryAfterOfOneDay() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         rejecting(client, Optional.of(new Overloaded("busy", Signal.RETRY_AFTER, Optional.of(Duration.ofDays(1)))));
@@ -390,7 +390,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void anAnswerWhoseRefreshIsRefusedIsMarkedAsStale() {
+    void rejectedRefreshMarksTheResultStale() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         rejecting(client, Optional.of(new InvalidArgument("serviceName", "a node is confused")));
@@ -402,7 +402,7 @@ class DiscoveryCacheTest {
     }
 
     @Test
-    void nothingIsAskedAfterTheEnd() {
+    void nothingIsRequestedAfterClose() {
         SimulatedClient client = client(REMEMBERING);
         fill(client);
         client.closed = true;

@@ -20,7 +20,7 @@ class GenerationsTest {
     }
 
     @Test
-    void growWhereTheClockStandsOrGoesBack() {
+    void increaseIfTheClockStallsOrGoesBack() {
         assertThat(generations.next()).isEqualTo(1_000);
         assertThat(generations.next()).isEqualTo(1_001);
         millis.set(10);
@@ -28,7 +28,7 @@ class GenerationsTest {
     }
 
     @Test
-    void goAboveWhatTheRegistryKnows() {
+    void exceedTheRegistrysGeneration() {
         generations.raise(7_000);
         assertThat(generations.next()).isEqualTo(7_001);
         generations.raise(5);

@@ -19,7 +19,7 @@ class LeaseInterleavingsTest {
     private static final Instance BOOKS = instance("books", 8080);
 
     @Test
-    void whateverHappensTheRegistryEndsWithTheNewestData() {
+    void registryAlwaysConvergesToTheNewestData() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Run run = new Run(seed);
             run.disturb();
@@ -48,7 +48,7 @@ class LeaseInterleavingsTest {
     }
 
     @Test
-    void closedAtAnyMomentTheInstanceStaysAway() {
+    void instanceStaysRemovedWheneverItIsClosed() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Run run = new Run(seed);
             run.restarts = false; // a registry that loses its tombstones cannot reject a late call

@@ -105,7 +105,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void registrationThatWasCarriedOutAndIsRepeatedAtOtherNodesIsOneEntry() {
+    void registrationRetriedAtOtherNodesCreatesOneEntry() {
         SimulatedClient own = new SimulatedClient(RegistryClientConfig.defaults(), 3, 5);
         own.nodes.forEach(node -> node.mute = true);
         Registration registration = own.keeper.keep(BOOKS, tags("urn:a"), RegistrationListener.NONE);
@@ -133,7 +133,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void leasesBeyondOneCallTakeASecond() {
+    void leasesBeyondTheBatchLimitUseASecondCall() {
         for (int i = 0; i <= Heartbeat.LEASES_PER_CALL_MAX; i++) {
             client.keeper.keep(instance("s", 1000 + i), tags(), RegistrationListener.NONE);
         }
@@ -161,7 +161,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void updateThatFailedGoesOutAsSoonAsTheRegistryIsBack() {
+    void failedUpdateIsResentWhenTheRegistryReturns() {
         Registration registration = registered("urn:a");
         cut();
         CompletableFuture<LeaseGrant> update = client.keeper.updateTags(registration.lease(), tags("urn:b"));
@@ -175,7 +175,7 @@ class LeaseKeeperTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3, 7, 20})
-    void registryThatCameBackEmptyGetsEverythingWithinAHeartbeatAndTwoSeconds(int goneSeconds) {
+    void emptyRegistryIsRepopulatedWithinAHeartbeatPlusTwoSeconds(int goneSeconds) {
         Map<Integer, SimulatedClient> clients = new HashMap<>();
         InMemoryRegistry registry = client.registry;
         for (int i = 0; i < 100; i++) {
@@ -197,7 +197,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void manyLeasesOfOneClientAreNotRegisteredAgainAtOneTime() {
+    void reregistrationsAreSpreadOverTime() {
         IntStream.range(0, 100)
                 .forEach(i -> client.keeper.keep(instance("s", 1000 + i), tags(), RegistrationListener.NONE));
         client.timer.run(HEARTBEAT.multipliedBy(2));
@@ -232,7 +232,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void registrationThatWasSupersededWhileItWasLostStopsAsWell() {
+    void registrationSupersededWhileLostAlsoStops() {
         Registration registration = registered("urn:a");
         client.registry.restartEmpty();
         client.timer.runUntil(HEARTBEAT, () -> registration.state() == RegistrationState.LOST);
@@ -248,7 +248,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void processThatStartsWinsOverWhatIsThereWhateverItsClockSays() {
+    void newProcessSupersedesTheOldOneRegardlessOfItsClock() {
         client.registry.register(new RegisterRequest(
                 BOOKS,
                 tags("old"),
@@ -262,7 +262,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void instanceThatAnOperatorTookOutComesBackWhileItRuns() {
+    void runningInstanceReregistersAfterAnOperatorRemovesIt() {
         registered("urn:a");
         client.registry.deregister(new LeaseRef(BOOKS.id(), 0));
         client.timer.run(HEARTBEAT.multipliedBy(2));
@@ -270,7 +270,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void refusedUpdateLeavesWhatWasThere() {
+    void rejectedUpdateKeepsThePreviousRegistration() {
         Registration registration = registered("urn:a");
         client.registry.refusedTags.add("urn:bad");
         CompletableFuture<LeaseGrant> update = client.keeper.updateTags(registration.lease(), tags("urn:b", "urn:bad"));
@@ -309,7 +309,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void nodeThatIsNotReadyIsAskedAgainAfterTheTimeItNames() {
+    void notReadyNodeIsRetriedAfterItsRetryAfter() {
         client.nodes.get(0).rejection = Optional.of(new NotReady("filling", Optional.of(Duration.ofSeconds(20))));
         client.keeper.keep(BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofSeconds(20));
@@ -333,7 +333,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void partsAreAllSentAgainWhereOneWasLost() {
+    void allPartsAreResentIfOneIsLost() {
         List<Tag> tags = IntStream.range(0, 30_000)
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
@@ -348,7 +348,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void badTagInALaterPartIsToldByItsPlaceInTheWholeList() {
+    void badTagInALaterPartIsReportedByItsOverallIndex() {
         List<Tag> tags = IntStream.range(0, 20_006)
                 .<Tag>mapToObj(i -> Tag.parse("urn:t:" + i))
                 .toList();
@@ -361,7 +361,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void failedTriesDoNotEndTheWaitForTheFirstGrant() {
+    void failedAttemptsDoNotEndTheWaitForTheFirstGrant() {
         cut();
         Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofMinutes(2));
@@ -385,7 +385,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void deregistrationWinsOverTheRegisteringCallThatItOvertakes() {
+    void deregistrationWinsOverAnOvertakenRegistration() {
         Registration registration = registered("urn:a");
         client.nodes.get(0).delayMax = Duration.ofSeconds(8);
         CompletableFuture<LeaseGrant> update = client.keeper.updateTags(registration.lease(), tags("urn:b"));
@@ -400,7 +400,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void closingDeregistersAllAndThenTakesNothingMore() {
+    void closeDeregistersEverythingAndRejectsNewRegistrations() {
         for (int i = 0; i < 2 * LeaseKeeper.DEREGISTERING_MAX + 1; i++) {
             client.keeper.keep(instance("s", 1000 + i), tags("urn:t"), RegistrationListener.NONE);
         }
@@ -415,7 +415,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void closingEndsInTimeWhereTheRegistryHangs() {
+    void closeFinishesInTimeIfTheRegistryHangs() {
         registered("urn:a");
         client.nodes.get(0).hung = true;
         CompletableFuture<Void> closed = client.keeper.close(Duration.ofSeconds(2));
@@ -440,7 +440,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void sameInstanceIsKeptOnceAtATime() {
+    void sameInstanceCannotBeRegisteredTwiceAtOnce() {
         Registration registration = registered("urn:a");
         assertThatThrownBy(() -> client.keeper.keep(BOOKS, tags(), events)).isInstanceOf(IllegalStateException.class);
         CompletableFuture<Void> end = client.keeper.deregister(registration.lease(), Duration.ofSeconds(1));
@@ -451,7 +451,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void updatesThatWaitHaveAMaximum() {
+    void pendingUpdatesAreBounded() {
         Registration registration = registered("urn:a");
         client.nodes.get(0).hung = true;
         List<CompletableFuture<LeaseGrant>> updates = new ArrayList<>();

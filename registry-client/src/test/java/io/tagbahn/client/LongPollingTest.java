@@ -78,7 +78,7 @@ class LongPollingTest {
     }
 
     @Test
-    void answersInQuickSuccessionArePaced() {
+    void rapidResponsesArePaced() {
         watch(new QueueingExecutor(1));
         client.timer.run(Duration.ofSeconds(1));
         assertThat(asked().calls.subList(0, 2))
@@ -98,7 +98,7 @@ class LongPollingTest {
     }
 
     @Test
-    void changeThatCouldNotBeTakenInIsToldAgainBeforeTheNextOne() {
+    void failedUpdateIsRedeliveredBeforeTheNextOne() {
         List<String> taken = new ArrayList<>();
         AtomicInteger refusals = new AtomicInteger();
         CatalogMirror copy = new CatalogMirror(loops, 1_000, (added, removed) -> {
@@ -119,7 +119,7 @@ class LongPollingTest {
     }
 
     @Test
-    void answerForWhichThereIsNoRoomIsToldOnceThereIs() {
+    void resultIsDeliveredOnceTheExecutorHasCapacity() {
         QueueingExecutor callbacks = new QueueingExecutor(0);
         watch(callbacks);
         client.timer.run(Duration.ofSeconds(1));
@@ -135,7 +135,7 @@ class LongPollingTest {
     }
 
     @Test
-    void refusalForWhichThereIsNoRoomIsToldOnceThereIs() {
+    void rejectionIsDeliveredOnceTheExecutorHasCapacity() {
         QueueingExecutor callbacks = new QueueingExecutor(0);
         nodes.forEach(node -> node.failure = Optional.of(new InvalidArgument("target", "is none")));
         watch(callbacks);
@@ -148,7 +148,7 @@ class LongPollingTest {
     }
 
     @Test
-    void nothingIsToldOnceTheWatchIsClosed() {
+    void nothingIsDeliveredAfterClose() {
         QueueingExecutor callbacks = new QueueingExecutor(1);
         Watch watch = watch(callbacks);
         client.timer.run(Duration.ofMillis(100));
@@ -162,7 +162,7 @@ class LongPollingTest {
     }
 
     @Test
-    void taskIsNotOfferedToAThreadThatHasEnded() {
+    void taskIsNotOfferedToAStoppedExecutor() {
         QueueingExecutor thread = new QueueingExecutor(1);
         AtomicInteger done = new AtomicInteger();
         CoalescingTask task = new CoalescingTask(thread, client.timer, done::incrementAndGet);

@@ -58,7 +58,7 @@ class NearnessTest {
     }
 
     @Test
-    void equallyNearInstancesTakeTurnsInFront() {
+    void equallyNearInstancesTakeTurnsBeingFirst() {
         List<Instance> instances =
                 IntStream.range(1, 6).mapToObj(port -> at(port, HERE)).toList();
         Nearness nearness = nearness(HERE);

@@ -88,7 +88,7 @@ class NodeListRefresherTest {
     }
 
     @Test
-    void nodesThatJoinAreLearntOfAndThoseThatLeaveForgotten() {
+    void joinedNodesAreAddedAndDepartedNodesRemoved() {
         join(1, MemberState.ALIVE, zone("b"));
         join(2, MemberState.ALIVE, zone("b"));
         NodePicker picker = follow(1);
@@ -108,7 +108,7 @@ class NodeListRefresherTest {
     }
 
     @Test
-    void givenAddressesStayWhateverTheRegistrySays() {
+    void configuredAddressesAreNeverRemoved() {
         join(2, MemberState.ALIVE, zone("b"));
         join(3, MemberState.ALIVE, zone("b"));
         node(1).id = "node-2"; // another address of the same node
@@ -121,7 +121,7 @@ class NodeListRefresherTest {
     }
 
     @Test
-    void addressesThatCannotBeReachedOrLeadToSomebodyElseAreNotUsed() {
+    void unreachableOrMismatchedAddressesAreNotUsed() {
         for (int number = 1; number <= 4; number++) {
             join(number, MemberState.ALIVE, zone("b"));
         }
@@ -136,7 +136,7 @@ class NodeListRefresherTest {
     }
 
     @Test
-    void theNearestAreTakenWhereThereAreMoreThanMayBe() {
+    void nodeLimitKeepsTheNearest() {
         for (int number = 1; number <= 30; number++) {
             join(number, MemberState.ALIVE, zone(number > 20 ? "a" : "b"));
         }
@@ -167,7 +167,7 @@ class NodeListRefresherTest {
     }
 
     @Test
-    void afterAFailureTheRegistryIsAskedAgain() {
+    void refreshIsRetriedAfterAFailure() {
         join(1, MemberState.ALIVE, zone("b"));
         join(2, MemberState.ALIVE, zone("b"));
         node(1).down = true;

@@ -109,7 +109,7 @@ class NodePickerTest {
     }
 
     @Test
-    void theSlowerOfTwoIsSpared() {
+    void slowerOfTwoNodesIsAvoided() {
         Duration slow = Duration.ofMillis(20);
         Map<HostPort, Integer> counts = counts(picker(2, 3, 3, 3), 3_000, TICK, slow, TICK);
         assertThat(counts.getOrDefault(address(2), 0)).isLessThan(300);
@@ -117,7 +117,7 @@ class NodePickerTest {
     }
 
     @Test
-    void nodesWithCallsPendingAreSpared() {
+    void nodesWithPendingCallsAreAvoided() {
         NodePicker picker = picker(3, 3, 3, 3);
         for (int i = 0; i < 300; i++) {
             assertThat(pick(picker)).isNotNull();
@@ -126,7 +126,7 @@ class NodePickerTest {
     }
 
     @Test
-    void nearNodesComeFirstAndGiveWayWhenAFurtherOneCostsLessThanHalf() {
+    void nearNodesArePreferredUnlessAFartherOneCostsLessThanHalf() {
         NodePicker picker = picker(4, 1, 1, 3, 3);
         for (int i = 0; i < 100; i++) {
             NodePicker.Pick pick = pick(picker);
@@ -146,7 +146,7 @@ class NodePickerTest {
     // ------------------------------------------------------------ ejection and probes
 
     @Test
-    void ejectionGrowsWithEachFailedProbeAndIsForgottenAfterALongTimeOfHealth() {
+    void ejectionGrowsWithFailedProbesAndResetsAfterLongHealth() {
         NodePicker picker = picker(5, 3, 3);
         eject(picker, 1);
         for (int i = 0; i < 8; i++) {
@@ -171,7 +171,7 @@ class NodePickerTest {
     }
 
     @Test
-    void aSingleCallProbes() {
+    void onlyOneCallProbes() {
         NodePicker picker = picker(6, 3, 3, 3);
         eject(picker, 1);
         timer.run(EJECTED);
@@ -185,7 +185,7 @@ class NodePickerTest {
     }
 
     @Test
-    void probesOfWhichNothingIsHeardGiveTheirSlotBackInAThousandTrials() {
+    void abandonedProbesAlwaysReleaseTheirSlot() {
         for (int seed = 0; seed < 1_000; seed++) {
             NodePicker picker = picker(seed, 3, 3, 3);
             SplittableRandom random = new SplittableRandom(seed);
@@ -222,7 +222,7 @@ class NodePickerTest {
     }
 
     @Test
-    void manyFailuresOfCallsThatWereUnderWayTogetherEjectOnce() {
+    void concurrentFailuresEjectOnce() {
         NodePicker picker = picker(7, 3);
         List<NodePicker.Pick> underWay = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
@@ -236,7 +236,7 @@ class NodePickerTest {
     }
 
     @Test
-    void anAnswerToWhatWasSentBeforeTheEjectionDoesNotEndIt() {
+    void responseToACallFromBeforeTheEjectionDoesNotEndIt() {
         NodePicker picker = picker(8, 3, 3);
         NodePicker.Pick early = pickOf(picker, 1);
         timer.run(TICK);
@@ -246,7 +246,7 @@ class NodePickerTest {
     }
 
     @Test
-    void noMoreThanHalfAreEjectedForNotAnsweringInTime() {
+    void timeoutsEjectAtMostHalfOfTheNodes() {
         NodePicker picker = picker(9, 3, 3, 3, 3, 3);
         for (int i = 0; i < 200; i++) {
             NodePicker.Pick pick = pick(picker);
@@ -259,7 +259,7 @@ class NodePickerTest {
     }
 
     @Test
-    void theOnlyNodeIsNotEjectedForNotAnsweringInTime() {
+    void timeoutsDoNotEjectTheOnlyNode() {
         NodePicker picker = picker(10, 3);
         NodePicker.Pick pick = pick(picker);
         timer.run(Duration.ofSeconds(1));
@@ -268,7 +268,7 @@ class NodePickerTest {
     }
 
     @Test
-    void whereAllAreEjectedTheyAreAskedInTurn() {
+    void nodesAreTriedInTurnIfAllAreEjected() {
         NodePicker picker = picker(11, 3, 3, 3);
         for (int number = 1; number <= 3; number++) {
             eject(picker, number);
@@ -283,7 +283,7 @@ class NodePickerTest {
     }
 
     @Test
-    void busyNodesComeLastForAsLongAsTheyAskFor() {
+    void busyNodesComeLastUntilTheirRetryAfter() {
         NodePicker picker = picker(12, 3, 3);
         pickOf(picker, 1).busy(Duration.ofMillis(300));
         for (int i = 0; i < 20; i++) {
@@ -310,7 +310,7 @@ class NodePickerTest {
     // ------------------------------------------------------------ nodes added and removed
 
     @Test
-    void whatIsKnownOfNodesThatStayIsKept() {
+    void remainingNodesKeepTheirState() {
         NodePicker picker = picker(14, 3, 3);
         eject(picker, 1);
         KnownNode before = node(picker, 1);
@@ -332,14 +332,14 @@ class NodePickerTest {
     }
 
     @Test
-    void aListWithoutNodesChangesNothing() {
+    void emptyNodeListChangesNothing() {
         NodePicker picker = picker(16, 3, 3);
         picker.set(Map.of());
         assertThat(picker.size()).isEqualTo(2);
     }
 
     @Test
-    void closingClosesAlsoThoseThatHaveLeftWithCallsPending() {
+    void closeAlsoClosesDepartedNodesWithPendingCalls() {
         NodePicker picker = picker(17, 3, 3);
         pickOf(picker, 2);
         picker.set(addresses(3));

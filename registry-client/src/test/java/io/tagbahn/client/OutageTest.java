@@ -49,7 +49,7 @@ class OutageTest {
     }
 
     @Test
-    void hostsStayKnownWhileTheRegistryIsGoneAndAreFreshSoonAfter() {
+    void cachedHostsSurviveAnOutageAndRefreshAfterIt() {
         Node first = TestNodes.start(folder, 0);
         int port = first.address().getPort();
         RegistryClientConfig config = config(TestNodes.address(first));
@@ -85,7 +85,7 @@ class OutageTest {
     }
 
     @Test
-    void aProcessThatStartsWhileTheRegistryIsGoneUsesWhatTheOneBeforeHasLeft() {
+    void processStartedDuringAnOutageUsesTheCacheFile() {
         Path file = folder.resolve("answers");
         RegistryClientConfig config;
         try (Node node = TestNodes.start(folder, 0)) {
@@ -131,7 +131,7 @@ class OutageTest {
 
     /** One refresh fails while the list changes. The new list must appear within two intervals. */
     @Test
-    void oneRefreshThatIsSpoiltEndsNothing() {
+    void refreshesContinueAfterOneFails() {
         List<Consumer<CompletableFuture<Discovery.discover_result>>> spoilt = List.of(
                 answer -> { // an error
                     Discovery.discover_result result = new Discovery.discover_result();
@@ -185,7 +185,7 @@ class OutageTest {
     }
 
     @Test
-    void aListenerThatFailsOnceIsToldOfFurtherChanges() {
+    void listenerThatFailsOnceStillGetsLaterChanges() {
         try (Node node = TestNodes.start(folder, 0);
                 RegistryClient client = RegistryClient.connect(config(TestNodes.address(node)))) {
             AtomicInteger told = new AtomicInteger();

@@ -52,7 +52,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void unreachableNodesAreFollowedByOneThatAnswers() {
+    void unreachableNodesFailOverToAWorkingOne() {
         SimulatedClient client = client(3);
         client.nodes.get(0).down = true;
         client.nodes.get(2).down = true;
@@ -64,7 +64,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void whatTheClientSaysOfItselfTravelsWithTheAttemptAndTheTimeLeft() {
+    void callCarriesClientIdentityAttemptAndRemainingTime() {
         SimulatedClient client = client(2);
         client.nodes.forEach(node -> node.rejection = Optional.of(new NotReady("starting", Optional.empty())));
         CompletableFuture<List<String>> answer = ask(client);
@@ -106,7 +106,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void callThatMayHaveBeenCarriedOutDoesNotEndAsUnreachable() {
+    void possiblyExecutedCallIsNotReportedAsUnreachable() {
         SimulatedClient client = client(2);
         client.nodes.get(0).hung = true;
         client.nodes.get(1).hung = true;
@@ -119,7 +119,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void whatOneNodeAnswersWithoutSenseAnotherIsAsked() {
+    void invalidResponseFailsOverToAnotherNode() {
         SimulatedClient client = client(3);
         client.nodes.get(0).rejection = Optional.of(new RegistryFault("the answer can't be read"));
         client.nodes.get(2).rejection = Optional.of(new RegistryFault("a method it doesn't know"));
@@ -135,7 +135,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void answersOfTheRegistryAreFinal() {
+    void registryErrorsAreNotRetried() {
         SimulatedClient client = client(3);
         InvalidArgument refusal = new InvalidArgument("tag", "is none");
         client.nodes.forEach(node -> node.rejection = Optional.of(refusal));
@@ -157,7 +157,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void busyRegistryIsLeftAloneForTheTimeItAsksFor() {
+    void retryAfterIsHonoured() {
         SimulatedClient client = client(3);
         Duration wait = Duration.ofMillis(400);
         client.nodes.forEach(
@@ -172,7 +172,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void waitThatEndsBehindTheDeadlineIsNotBegun() {
+    void waitPastTheDeadlineIsNotStarted() {
         SimulatedClient client = client(1);
         client.nodes.get(0).rejection =
                 Optional.of(new Overloaded("busy", Signal.RETRY_AFTER, Optional.of(Duration.ofMinutes(1))));
@@ -252,7 +252,7 @@ class RegistryCallsTest {
     // ------------------------------------------------------------ shared retry-after
 
     @Test
-    void callsOfOthersWaitAsWellForTheTimeThatTheRegistryAsksFor() {
+    void retryAfterAlsoDelaysOtherCalls() {
         SimulatedClient client = client(2);
         client.nodes.forEach(node -> node.rejection = overloaded(Signal.RETRY_AFTER, Duration.ofMillis(400)));
         CompletableFuture<List<String>> first = ask(client, Criticality.NORMAL);
@@ -284,7 +284,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void callsThatHaveLessTimeThanTheRegistryAsksForFailAtOnce() {
+    void callsWithADeadlineBeforeRetryAfterFailImmediately() {
         SimulatedClient client = client(1);
         client.nodes.get(0).rejection = overloaded(Signal.RETRY_AFTER, Duration.ofSeconds(5));
         begin(client, Criticality.NORMAL);
@@ -299,7 +299,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void timeThatIsAskedForIsBoundedForOtherCalls() {
+    void retryAfterIsCappedForOtherCalls() {
         SimulatedClient client = client(1);
         client.nodes.get(0).rejection = overloaded(Signal.RETRY_AFTER, Duration.ofHours(1));
         begin(client, Criticality.NORMAL);
@@ -312,7 +312,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void moreCallsThanMayWaitFailAtOnce() {
+    void callsBeyondTheWaitLimitFailImmediately() {
         SimulatedClient client = client(1);
         client.nodes.get(0).rejection = overloaded(Signal.RETRY_AFTER, Duration.ofMillis(400));
         begin(client, Criticality.NORMAL);
@@ -339,7 +339,7 @@ class RegistryCallsTest {
     // ------------------------------------------------------------ budget and throttle
 
     @Test
-    void repetitionsOfAllCallsTogetherStayWithinTheBudget() {
+    void retriesOfAllCallsShareOneBudget() {
         SimulatedClient client = client(3);
         client.nodes.forEach(node -> node.down = true);
         int calls = 2_000;
@@ -353,7 +353,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void ofCallsRejectedForOverloadAFifthIsRepeatedAtMost() {
+    void atMostAFifthOfShedCallsAreRetried() {
         SimulatedClient client = client(3);
         client.nodes.forEach(node -> node.rejection = overloaded(Signal.TRY_ELSEWHERE, Duration.ofMillis(1)));
         int calls = 1_000;
@@ -365,7 +365,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void refreshesAreRepeatedOnlyWhereANodeIsKnownToBeFine() {
+    void refreshesAreRetriedOnlyIfANodeIsKnownToBeHealthy() {
         SimulatedClient client = client(3);
         client.nodes.forEach(node -> node.down = true);
         for (int i = 0; i < 30; i++) {
@@ -388,7 +388,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void whereMostCallsAreRejectedTheClientRejectsThemItselfButNeverLeases() {
+    void clientThrottlesUnderHeavyRejectionButNeverLeaseCalls() {
         SimulatedClient client = client(1);
         client.nodes.get(0).rejection = Optional.of(new Overloaded("quota", Signal.STOP, Optional.empty()));
         for (int i = 0; i < 500; i++) {

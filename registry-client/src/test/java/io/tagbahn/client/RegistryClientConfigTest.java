@@ -55,7 +55,7 @@ class RegistryClientConfigTest {
     }
 
     @Test
-    void registriesMayStandInOneTextOrInSeveral() {
+    void registriesMayBeGivenInOneStringOrSeveral() {
         assertThat(RegistryClientConfig.parseRegistries("a:1, b:2", "[::1]:3"))
                 .containsExactly(HostPort.parse("a:1"), HostPort.parse("b:2"), HostPort.parse("[::1]:3"));
         assertThatThrownBy(() -> RegistryClientConfig.parseRegistries("a:1,,b:2"))
@@ -64,7 +64,7 @@ class RegistryClientConfigTest {
     }
 
     @Test
-    void addressGivenTwiceIsAskedOnce() {
+    void duplicateAddressIsUsedOnce() {
         assertThat(RegistryClientConfig.defaults().withRegistries("a:1,A:1").registries())
                 .hasSize(1);
     }

@@ -88,7 +88,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void everyAsynchronousCallGivesWhatItsBlockingTwinGives() throws Exception {
+    void asyncCallsMatchTheirBlockingVersions() throws Exception {
         Registration registration = client.registerAsync(
                         Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.5:8080")),
                         List.of(Tag.parse(LIVRO)),
@@ -172,7 +172,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void errorsOfTheRegistryAreThrownAsTheyAre() {
+    void registryErrorsAreThrownUnchanged() {
         assertThatThrownBy(() -> client.discover("none"))
                 .isInstanceOfSatisfying(
                         NoPeersAvailable.class, e -> assertThat(e.serviceName()).isEqualTo("none"));
@@ -185,7 +185,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void badTextsAreRefusedBeforeAnythingIsSent() {
+    void invalidInputIsRejectedBeforeSending() {
         long callsBefore = node.rpcStats().calls();
         assertThatThrownBy(() -> client.register("", "10.0.0.5:8080")).isInstanceOf(InvalidServiceName.class);
         assertThatThrownBy(() -> client.register("books", "10.0.0.5")).isInstanceOf(InvalidArgument.class);
@@ -202,7 +202,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void operatorsWordTakesAnInstanceOutAndBackIn() {
+    void statusOverrideRemovesAndRestoresAnInstance() {
         Registration registration = client.register("books", "10.0.0.5:8080");
         client.setStatus(registration.id(), InstanceStatus.OUT_OF_SERVICE, Optional.of("repairs"));
         assertThatThrownBy(() -> client.discover("books")).isInstanceOf(NoPeersAvailable.class);
@@ -212,7 +212,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void singleRegistrationWithoutALeaseKeptIsPossible() {
+    void registersOnceWithoutRenewingTheLease() {
         Instance instance = SimulatedClient.instance("once", 1);
         RegisterRequest request = new RegisterRequest(
                 instance, List.of(), Optional.of(Duration.ofSeconds(5)), RegisterMode.REPLACE, OptionalLong.empty());
@@ -225,7 +225,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void callsMayBlockInWhatFollowsAStage() {
+    void stageCallbacksMayMakeBlockingCalls() {
         client.register("books", "10.0.0.5:8080");
         CompletableFuture<Integer> found = client.allNamesAsync()
                 .thenApply(
@@ -235,7 +235,7 @@ class RegistryClientTest {
     }
 
     @Test
-    void compactProtocolServesAsWell() {
+    void compactProtocolWorks() {
         RegistryClientConfig config = TestNodes.patient(node)
                 .withConnection(ConnectionConfig.defaults().withCompact(true));
         try (RegistryClient compact = RegistryClient.connect(config)) {

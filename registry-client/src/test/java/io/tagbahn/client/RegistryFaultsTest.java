@@ -76,7 +76,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void registrationThatIsMadeAgainAfterACutCarriesTheNewestTags() throws Exception {
+    void reregistrationAfterACutCarriesTheNewestTags() throws Exception {
         try (Node node = TestNodes.start(folder, 0);
                 TcpProxy proxy = new TcpProxy(node.address());
                 RegistryClient client = RegistryClient.connect(patient(proxy.address()));
@@ -123,7 +123,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void registryThatComesUpLaterGetsWhatWasToBeRegistered() throws Exception {
+    void lateRegistryReceivesPendingRegistrations() throws Exception {
         int port = unusedPort();
         try (RegistryClient client = RegistryClient.connect(patient("127.0.0.1:" + port))) {
             assertThatThrownBy(() -> client.register("books", "10.0.0.5:8080")).isInstanceOf(Unreachable.class);
@@ -144,7 +144,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void deadAddressAmongTheRegistriesIsNoHindrance() throws Exception {
+    void deadRegistryAddressIsSkipped() throws Exception {
         try (Node node = TestNodes.start(folder, 0);
                 RegistryClient client =
                         RegistryClient.connect(patient("127.0.0.1:" + unusedPort(), TestNodes.address(node)))) {
@@ -156,7 +156,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void nodeThatHangsIsLeftForAnotherWithinTheDeadline() throws Exception {
+    void hangingNodeFailsOverWithinTheDeadline() throws Exception {
         try (ServerSocket hanging = hangingServer();
                 Node node = TestNodes.start(folder, 0);
                 RegistryClient client =
@@ -169,7 +169,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void deadlineHoldsWhereTheOnlyNodeHangs() throws Exception {
+    void deadlineHoldsIfTheOnlyNodeHangs() throws Exception {
         try (ServerSocket hanging = hangingServer();
                 RegistryClient client = RegistryClient.connect(patient("127.0.0.1:" + hanging.getLocalPort())
                         .withCall(CallConfig.defaults().withReadTimeout(Duration.ofMillis(300)))
@@ -207,7 +207,7 @@ class RegistryFaultsTest {
     }
 
     @Test
-    void closingIsBoundedWhereTheRegistryHangsOrIsGone() throws Exception {
+    void closeIsBoundedIfTheRegistryHangsOrIsDown() throws Exception {
         Node node = TestNodes.start(folder, 0);
         TcpProxy proxy = new TcpProxy(node.address());
         RegistryClient client = RegistryClient.connect(

@@ -80,7 +80,7 @@ class SemanticCopyTest {
     }
 
     @Test
-    void answersAreThoseOfTheRegistryAndFollowIt() {
+    void resultsMatchAndFollowTheRegistry() {
         client().ontologies().put(ontology(""));
         client().register("books", "10.0.0.1:80", NS + "Book");
         try (SemanticCopy copy = SemanticCopy.of(client())) {
@@ -101,7 +101,7 @@ class SemanticCopyTest {
     }
 
     @Test
-    void whatWasAskedBeforeIsAnsweredWithoutTheRegistry() throws InterruptedException {
+    void repeatedQueryIsAnsweredLocally() throws InterruptedException {
         client().ontologies().put(ontology(""));
         client().register("books", "10.0.0.1:80", NS + "Book");
         try (SemanticCopy copy = SemanticCopy.of(client())) {
@@ -132,7 +132,7 @@ class SemanticCopyTest {
     }
 
     @Test
-    void answerThatThereWasNoRoomToWorkOnComesOnceThereIs() {
+    void responseIsProcessedOnceTheExecutorHasCapacity() {
         client().register("books", "10.0.0.1:80", NS + "Book");
         QueueingExecutor thread = new QueueingExecutor(0);
         TagIndex index = TagIndex.of(Closure.empty(), List.of(Tag.parse(NS + "Book")));
@@ -170,7 +170,7 @@ class SemanticCopyTest {
     }
 
     @Test
-    void watchTellsThePresentAnswerAndEachChange() throws InterruptedException {
+    void watchDeliversTheCurrentResultAndEachChange() throws InterruptedException {
         client().ontologies().put(ontology(""));
         BlockingQueue<SemanticAnswer> meant = new LinkedBlockingQueue<>();
         BlockingQueue<TagPeers> found = new LinkedBlockingQueue<>();

@@ -141,7 +141,7 @@ class SemanticIndexTest {
     }
 
     @Test
-    void withoutOntologiesOnlyWhatIsIdenticalMatches() throws IOException {
+    void withoutOntologiesOnlyIdenticalTermsMatch() throws IOException {
         registerCaseStudy();
         SemanticIndex index = SemanticIndex.over(client);
         assertThat(index.discover(HORROR_WORKS).matches()).isEmpty();
@@ -151,7 +151,7 @@ class SemanticIndexTest {
     }
 
     @Test
-    void asynchronousQueryAnswersTheSame() throws Exception {
+    void asyncQueryGivesTheSameResult() throws Exception {
         registerCaseStudy();
         SemanticIndex index = SemanticIndex.over(client, obras);
         MatchQuery query = MatchQuery.of(TagPattern.parse(HORROR_WORKS))
@@ -176,7 +176,7 @@ class SemanticIndexTest {
     }
 
     @Test
-    void entriesThatAreYoungEnoughAreNotFetchedAgain() throws IOException {
+    void freshEntriesAreNotFetchedAgain() throws IOException {
         registerCaseStudy();
         RegistryClientConfig config = TestNodes.patient(node);
         try (RegistryClient reusing =
@@ -205,7 +205,7 @@ class SemanticIndexTest {
     }
 
     @Test
-    void manyMatchesAreAskedForInBatchesAndKeepTheirOrder() {
+    void manyMatchesAreFetchedInBatchesAndKeepTheirOrder() {
         String[] tags = IntStream.range(0, 25).mapToObj(i -> NS + "Livro" + i).toArray(String[]::new);
         client.register("books", "10.0.0.5:8080", tags);
         StringBuilder document = new StringBuilder();
@@ -254,7 +254,7 @@ class SemanticIndexTest {
     }
 
     @Test
-    void badPatternsAndClosedClientsAreToldApart() {
+    void badPatternAndClosedClientGiveDifferentErrors() {
         SemanticIndex index = SemanticIndex.over(client, obras);
         assertThatThrownBy(() -> index.discover("* * *")).isInstanceOf(InvalidArgument.class);
         assertThatThrownBy(() -> index.discover("Obra")).isInstanceOf(InvalidArgument.class);

@@ -49,7 +49,7 @@ class ServiceProcessIT {
     }
 
     @Test
-    void serviceThatIsToldToEndIsDeregisteredFirst() throws Exception {
+    void terminatedServiceDeregistersFirst() throws Exception {
         Process service = service("wait");
         try (BufferedReader lines = service.inputReader()) {
             for (String line = lines.readLine(); !"registered".equals(line); line = lines.readLine()) {
@@ -65,7 +65,7 @@ class ServiceProcessIT {
     }
 
     @Test
-    void serviceThatIsToldToEndDoesNotWaitForARegistryThatIsGone() throws Exception {
+    void terminatedServiceDoesNotWaitForADeadRegistry() throws Exception {
         Process service = service("wait");
         try (BufferedReader lines = service.inputReader()) {
             for (String line = lines.readLine(); !"registered".equals(line); line = lines.readLine()) {

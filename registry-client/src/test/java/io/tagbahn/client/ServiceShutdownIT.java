@@ -112,7 +112,7 @@ class ServiceShutdownIT {
     }
 
     @Test
-    void callersSeeNoErrorWhileServicesEnd() throws Exception {
+    void callersSeeNoErrorWhileServicesStop() throws Exception {
         List<RegistryClient> observers = nodes.stream()
                 .map(node -> RegistryClient.connect(
                         TestNodes.patient(node).withKept(KeptConfig.defaults().none())))
@@ -151,7 +151,7 @@ class ServiceShutdownIT {
     }
 
     @Test
-    void servicesEndInTimeWhereTheRegistryIsGone() throws Exception {
+    void servicesStopInTimeIfTheRegistryIsDown() throws Exception {
         nodes.forEach(Node::close);
         long begunNanos = System.nanoTime();
         processes.forEach(Process::destroy);

@@ -82,7 +82,7 @@ class StubbedNodeTest {
     }
 
     @Test
-    void callsThatWaitHaveAConnectionOfTheirOwn() {
+    void longPollsUseASeparateConnection() {
         try (RegistryClient client = RegistryClient.connect(config());
                 Watch watch = client.watch(List.of("books"), peers -> {})) {
             await().atMost(TestNodes.PATIENCE).until(() -> waiting.get() == 1);
@@ -94,7 +94,7 @@ class StubbedNodeTest {
     }
 
     @Test
-    void nodeThatIsNotReadyIsLeftForOneThatIs() {
+    void notReadyNodeFailsOverToAReadyOne() {
         rejection = Optional.of(new NotReady("filling", Optional.empty()));
         try (Node node = TestNodes.start(folder, 0);
                 RegistryClient client = RegistryClient.connect(config(TestNodes.address(node)))) {
@@ -134,7 +134,7 @@ class StubbedNodeTest {
     }
 
     @Test
-    void eachAttemptSaysWhichItIsAndHowMuchTimeIsLeft() {
+    void eachAttemptCarriesItsNumberAndRemainingTime() {
         rejection = Optional.of(new NotReady("filling", Optional.of(Duration.ofMillis(20))));
         try (RegistryClient client = RegistryClient.connect(config())) {
             assertThatThrownBy(client::members).isInstanceOf(NotReady.class);

@@ -18,7 +18,7 @@ class TagPartsTest {
     }
 
     @Test
-    void partsHoldAtMostTheirNumberOfTagsInOrder() {
+    void partsRespectTheTagLimitAndKeepTheOrder() {
         List<String> texts = IntStream.range(0, 25).mapToObj(Integer::toString).toList();
         List<List<String>> parts = TagParts.splitTexts(texts, 10, FRAME_BYTES);
         assertThat(parts).extracting(List::size).containsExactly(10, 10, 5);
@@ -26,7 +26,7 @@ class TagPartsTest {
     }
 
     @Test
-    void partsFitIntoAFrameHoweverManyBytesACharacterTakes() {
+    void partsWithMultibyteCharactersFitIntoAFrame() {
         List<String> texts =
                 IntStream.range(0, 200).mapToObj(i -> "ü𝄞".repeat(i % 40)).toList();
         List<List<String>> parts = TagParts.splitTexts(texts, 1_000, FRAME_BYTES);
@@ -40,7 +40,7 @@ class TagPartsTest {
     }
 
     @Test
-    void tagThatFitsNowhereIsAPartByItself() {
+    void oversizedTagGetsItsOwnPart() {
         List<String> texts = List.of("a", "b".repeat(5_000), "c");
         assertThat(TagParts.splitTexts(texts, 10, FRAME_BYTES))
                 .extracting(List::size)

@@ -29,17 +29,17 @@ class BacklogTest {
     }
 
     @Test
-    void longAnswersHideNoOverload() {
+    void largeResponsesDoNotHideOverload() {
         assertThat(waitedMillisAfterRounds(0, 30)).isEqualTo(600);
     }
 
     @Test
-    void slowReaderIsNoOverload() {
+    void slowReaderIsNotOverload() {
         assertThat(waitedMillisAfterRounds(29, 1)).isEqualTo(1);
     }
 
     @Test
-    void pollThatIsHeldUpAfterLongWorkIsNoSleep() {
+    void delayedPollAfterLongWorkIsNotIdleTime() {
         nowNanos += 500 * MILLI;
         assertThat(waitedMillisAfterRounds(2, 30)).isEqualTo(500 + 20 * 32);
     }
@@ -56,14 +56,14 @@ class BacklogTest {
     }
 
     @Test
-    void callAsLongAsTheBufferLeavesNoWaitToTheNext() {
+    void bufferSizedCallAddsNoWaitToTheNext() {
         waitedMillisOfFullRead(0, 112);
 
         assertThat(waitedMillisOfFullRead(10_000, 112)).isZero();
     }
 
     @Test
-    void norWhereOthersKeepTheLoopAwake() {
+    void bufferSizedCallAddsNoWaitOnABusyLoop() {
         waitedMillisOfFullRead(0, 112);
         for (int round = 0; round < 1_000; round++) {
             loop.roundBegins();
@@ -75,7 +75,7 @@ class BacklogTest {
     }
 
     @Test
-    void connectionThatIsAlwaysFullWaitsAsLongAsKernelsHoldBytes() {
+    void waitOfAnAlwaysFullConnectionIsBoundedByKernelBuffers() {
         int readsPerMark = Backlog.MARK_BYTES >> 16;
         for (long read = 0; read < 10_000; read++) {
             assertThat(waitedMillisOfFullRead(0, 1 << 16)).isBetween(Math.min(read, readsPerMark), 2L * readsPerMark);

@@ -49,7 +49,7 @@ class HostLookupTest {
     }
 
     @Test
-    void nameThatNobodyKnowsFails() throws Exception {
+    void unknownNameFails() throws Exception {
         HostLookup lookup = new HostLookup(
                 host -> {
                     throw new UnknownHostException(host);

@@ -82,7 +82,7 @@ class AdmissionHookTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRefusedCallGetsTheAnswerThatLiesReadyAndIsNotBegun(WireForm form) throws Exception {
+    void shedCallGetsThePreEncodedResponseAndIsNotStarted(WireForm form) throws Exception {
         try (Gated gated = new Gated("owners");
                 RawClient raw = new RawClient(gated.server.address())) {
             raw.send(RawClient.owners(form, 7, "hold"));
@@ -94,7 +94,7 @@ class AdmissionHookTest {
     }
 
     @Test
-    void theBodyOfARefusedCallIsNotRead() throws Exception {
+    void bodyOfAShedCallIsNotRead() throws Exception {
         WireForm form = WireForm.FRAMED_BINARY;
         try (Gated gated = new Gated("owners");
                 RawClient raw = new RawClient(gated.server.address())) {
@@ -110,7 +110,7 @@ class AdmissionHookTest {
     }
 
     @Test
-    void answersOfRefusedCallsKeepTheirPlaceWhereASequenceIdRepeats() throws Exception {
+    void shedResponsesKeepTheirOrderIfASequenceIdRepeats() throws Exception {
         WireForm form = WireForm.FRAMED_COMPACT;
         try (Gated gated = new Gated("tagDiscover");
                 RawClient raw = new RawClient(gated.server.address())) {
@@ -125,7 +125,7 @@ class AdmissionHookTest {
     }
 
     @Test
-    void aGateHearsOfCallsThatWaitAndOfTheirEnd() throws Exception {
+    void hookIsNotifiedOfPendingAndCompletedCalls() throws Exception {
         WireForm form = WireForm.FRAMED_BINARY;
         try (Gated gated = new Gated("none")) {
             try (RawClient raw = new RawClient(gated.server.address())) {
@@ -192,7 +192,7 @@ class AdmissionHookTest {
     }
 
     @Test
-    void aLoopKnowsHowLongItHasSlept() throws Exception {
+    void loopTracksItsIdleTime() throws Exception {
         try (Gated gated = new Gated("none")) {
             LoopTimes times = gated.loops.times(gated.loops.group().next());
             // A loop that is woken was idle until then.

@@ -128,7 +128,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void thousandStrangersCostLittleMemoryAndNoCallOfOthers() throws Exception {
+    void thousandInvalidConnectionsUseLittleMemoryAndFailNoOtherCall() throws Exception {
         RpcLimits limits = RpcLimits.builder()
                 .firstFrameTimeout(Duration.ofSeconds(5))
                 .stalledFrameTimeout(Duration.ofSeconds(5))

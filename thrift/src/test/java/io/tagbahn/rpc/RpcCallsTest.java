@@ -74,7 +74,7 @@ class RpcCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void longAnswerThatComesLaterIsSentAtOnce(WireForm form) {
+    void largeAsyncResponseIsSentImmediately(WireForm form) {
         try (RpcClient client = client(form)) {
             String tag = "hold" + "x".repeat(100_000);
             CompletableFuture<String> answer = owners(client, tag, DEADLINE);

@@ -97,7 +97,7 @@ class RpcClientTest {
     }
 
     @Test
-    void callWithoutAServerIsUnreachableAtOnceWhereItShallFail() throws Exception {
+    void failFastCallWithoutAServerIsUnreachableImmediately() throws Exception {
         try (RpcClient client = client(closedPort(), FAIL)) {
             for (int i = 0; i < 5; i++) { // calls made before the next attempt also get the cause
                 assertThatThrownBy(() -> owners(client, "x", LONG).join())
@@ -141,7 +141,7 @@ class RpcClientTest {
     }
 
     @Test
-    void outcomeOfACallIsUnknownWhereTheConnectionIsLostAfterIt() throws Exception {
+    void outcomeIsUnknownIfTheConnectionIsLostAfterSending() throws Exception {
         try (ServerSocket listener = listener();
                 RpcClient client = client(addressOf(listener), CONFIG)) {
             CompletableFuture<String> call = owners(client, "x", LONG);
@@ -171,7 +171,7 @@ class RpcClientTest {
 
     /** As when a middlebox drops the connection's state. TCP alone would notice after 15 minutes. */
     @Test
-    void connectionOnWhichNothingComesIsReplaced() throws Exception {
+    void silentConnectionIsReplaced() throws Exception {
         try (ServerSocket listener = listener();
                 RpcClient client = client(
                         addressOf(listener),
@@ -191,7 +191,7 @@ class RpcClientTest {
     }
 
     @Test
-    void answerThatIsNoThriftEndsTheCallAndTheConnection() throws Exception {
+    void nonThriftResponseFailsTheCallAndTheConnection() throws Exception {
         try (ServerSocket listener = listener();
                 RpcClient client = client(addressOf(listener), CONFIG)) {
             CompletableFuture<String> call = owners(client, "x", LONG);
@@ -203,7 +203,7 @@ class RpcClientTest {
     }
 
     @Test
-    void answerThatCannotBeReadIsAFaultAndTheConnectionGoesOn() throws Exception {
+    void unreadableResponseIsAFaultAndKeepsTheConnection() throws Exception {
         WireForm form = WireForm.FRAMED_BINARY;
         try (ServerSocket listener = listener();
                 RpcClient client = client(addressOf(listener), CONFIG)) {

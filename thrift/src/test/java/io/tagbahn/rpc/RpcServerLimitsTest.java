@@ -205,7 +205,7 @@ class RpcServerLimitsTest {
 
     @ParameterizedTest
     @EnumSource
-    void connectionWithAllItsCallsInFlightWaitsWithTheNext(WireForm form) throws Exception {
+    void connectionAtItsInFlightLimitDelaysTheNextCall(WireForm form) throws Exception {
         try (ServerCase node = new ServerCase(
                         LIMITS.toBuilder().callsInFlightPerConnectionMax(3).build());
                 RawClient raw = node.raw()) {
@@ -224,7 +224,7 @@ class RpcServerLimitsTest {
 
     @ParameterizedTest
     @EnumSource
-    void connectionsTakeTurnsWhereAllCallsAreInFlight(WireForm form) throws Exception {
+    void connectionsTakeTurnsAtTheGlobalInFlightLimit(WireForm form) throws Exception {
         try (ServerCase node =
                         new ServerCase(LIMITS.toBuilder().callsInFlightMax(2).build());
                 RawClient first = node.raw();
@@ -247,7 +247,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void messagesOnTheirWayAreBoundedInMemory() throws Exception {
+    void partialMessagesAreBoundedInMemory() throws Exception {
         try (ServerCase node = new ServerCase(
                         LIMITS.toBuilder().inboundBytesMax(1 << 20).build());
                 RawClient good = node.raw();
@@ -268,7 +268,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void connectionThatSaysNothingIsClosedAfterTheFirstFrameTimeout() throws Exception {
+    void silentConnectionIsClosedAfterTheFirstFrameTimeout() throws Exception {
         try (ServerCase node = new ServerCase(
                         LIMITS.toBuilder().firstFrameTimeout(SHORT).build());
                 RawClient silent = node.raw();
@@ -340,7 +340,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void answersThatCompleteTogetherBecomeBytesAsTheReaderTakesThem() throws Exception {
+    void responsesAreEncodedOnlyAsFastAsTheClientReads() throws Exception {
         int calls = 300;
         String text = "hold" + "x".repeat(100_000);
         int outboundBytesMax = 1 << 20;
@@ -371,7 +371,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void closingSendsWhatWasHeldForASlowReader() throws Exception {
+    void closeFlushesResponsesQueuedForASlowReader() throws Exception {
         String text = "hold" + "x".repeat(100_000);
         try (ServerCase node = new ServerCase(
                         LIMITS.toBuilder().outboundBytesMax(1 << 16).build());
@@ -410,7 +410,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void closingIsBoundedWhereACallNeverEnds() throws Exception {
+    void closeIsBoundedIfACallNeverEnds() throws Exception {
         try (ServerCase node = new ServerCase(LIMITS);
                 RawClient raw = node.raw()) {
             raw.send(RawClient.owners(WireForm.FRAMED_BINARY, 1, "hold"));
@@ -423,7 +423,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void limitsOutsideTheirRangeAreRefusedWithIt() {
+    void limitsOutOfRangeAreRejectedWithTheRange() {
         assertThatThrownBy(() -> LIMITS.toBuilder().frameBytesMax(0).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("frameBytesMax must be between 64 and 268435456, got 0");
@@ -433,7 +433,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void unknownMethodIsNamedAndItsArgumentsPassedOver() throws Exception {
+    void unknownMethodIsNamedAndItsArgumentsSkipped() throws Exception {
         try (ServerCase node = new ServerCase(LIMITS)) {
             for (WireForm form : WireForm.values()) {
                 try (RawClient raw = node.raw()) {

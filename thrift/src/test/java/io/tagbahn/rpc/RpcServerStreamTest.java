@@ -146,7 +146,7 @@ class RpcServerStreamTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("strangers")
-    void whatIsNoThriftIsClosed(String what, byte[] bytes) throws Exception {
+    void nonThriftInputClosesTheConnection(String what, byte[] bytes) throws Exception {
         try (ServerCase node = new ServerCase(LIMITS);
                 RawClient good = node.raw();
                 RawClient raw = node.raw()) {
@@ -160,7 +160,7 @@ class RpcServerStreamTest {
 
     @ParameterizedTest
     @EnumSource
-    void messagesThatAreNoCallsCloseTheConnection(WireForm form) throws Exception {
+    void nonCallMessagesCloseTheConnection(WireForm form) throws Exception {
         try (ServerCase node = new ServerCase(LIMITS)) {
             for (byte type : new byte[] {TMessageType.REPLY, TMessageType.EXCEPTION, 7, 0}) {
                 try (RawClient raw = node.raw()) {
@@ -174,7 +174,7 @@ class RpcServerStreamTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FRAMED_BINARY", "FRAMED_COMPACT"})
-    void bytesBehindTheArgumentsAreAProtocolErrorInAFrame(WireForm form) throws Exception {
+    void trailingBytesInAFrameAreAProtocolError(WireForm form) throws Exception {
         try (ServerCase node = new ServerCase(LIMITS);
                 RawClient raw = node.raw()) {
             byte[] call = RawClient.owners(form, 1, "x");

@@ -44,14 +44,14 @@ class WireErrorsTest {
 
     @ParameterizedTest
     @MethodSource("errorsOfRegistration")
-    void errorThatAMethodDeclaresArrivesAsItWas(RegistryException error) {
+    void declaredErrorRoundTrips(RegistryException error) {
         assertThat(overTheWire(new Discovery.advertise_result(), error))
                 .hasValueSatisfying(arrived ->
                         assertThat(arrived).usingRecursiveComparison().isEqualTo(error));
     }
 
     @Test
-    void noPeersAvailableNamesWhatWasAskedFor() {
+    void noPeersAvailableNamesTheQuery() {
         NoPeersAvailable error = new NoPeersAvailable("no live instance", "books");
         assertThat(overTheWire(new Discovery.tagDiscover_result(), error))
                 .hasValueSatisfying(arrived ->
@@ -72,7 +72,7 @@ class WireErrorsTest {
 
     @ParameterizedTest
     @MethodSource("errorsOfAClient")
-    void whatOnlyAClientKnowsIsNeverSent(RegistryException error) {
+    void clientOnlyErrorsAreNeverSent(RegistryException error) {
         assertThat(WireErrors.fail(new Discovery.advertise_result(), error)).isEmpty();
     }
 

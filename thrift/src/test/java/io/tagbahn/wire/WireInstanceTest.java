@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WireInstanceTest {
 
     @Test
-    void instanceSurvivesTheWayThereAndBack() {
+    void instanceRoundTrips() {
         Instance instance = new Instance(
                 new InstanceId("a/b?c#d%20 é"),
                 new ServiceName("books"),
@@ -63,7 +63,7 @@ class WireInstanceTest {
         "fe80::, fe80::",
         "Books.Example.ORG, books.example.org",
     })
-    void hostIsKeptInOneCanonicalShape(String given, String canonical) {
+    void hostIsNormalized(String given, String canonical) {
         assertThat(WireInstance.fromWire(wire("books", given, 80)).host()).hasToString(canonical);
     }
 
@@ -85,7 +85,7 @@ class WireInstanceTest {
         "http://books",
         "livros.ação"
     })
-    void hostThatIsNoneIsRefusedByName(String given) {
+    void invalidHostIsRejectedByName(String given) {
         assertThatExceptionOfType(InvalidArgument.class)
                 .isThrownBy(() -> WireInstance.fromWire(wire("books", given, 80)))
                 .satisfies(e -> assertThat(e.field()).isEqualTo("instance.host"));
@@ -108,7 +108,7 @@ class WireInstanceTest {
     }
 
     @Test
-    void addressesStandInNetworkByteOrder() {
+    void addressesUseNetworkByteOrder() {
         assertThat(WireInstance.toPeer(instance("127.0.0.1")).getIp().getIpv4()).isEqualTo(2130706433);
         assertThat(WireInstance.toPeer(instance("::1")).getIp().getIpv6())
                 .hasSize(16)
@@ -123,7 +123,7 @@ class WireInstanceTest {
     }
 
     @Test
-    void peerThatTheRegistryBrokeIsItsFault() {
+    void invalidPeerFromTheRegistryIsARegistryFault() {
         assertThatExceptionOfType(RegistryFault.class)
                 .isThrownBy(() -> WireInstance.fromPeer(new ServicePeer(IpAddress.ipv4(1), 80)));
         assertThatExceptionOfType(RegistryFault.class)

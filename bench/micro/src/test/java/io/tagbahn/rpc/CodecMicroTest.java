@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class CodecMicroTest {
 
     @Test
-    void whatIsEncodedIsDecodedAgainAsOftenAsOneLikes() throws TException {
+    void encodeAndDecodeRoundTripRepeatedly() throws TException {
         CodecMicro codec = new CodecMicro();
         codec.encodeOnce();
         for (int i = 0; i < 2; i++) {

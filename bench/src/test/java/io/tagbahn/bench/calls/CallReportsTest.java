@@ -35,7 +35,7 @@ final class CallReportsTest {
     }
 
     @Test
-    void resilienceTellsOfEachPolicy() {
+    void resilienceReportCoversEachPolicy() {
         ResilienceReport report =
                 new ResilienceReport(List.of(new ResilienceRow(Policy.NONE, outcome(), counters(), 3)));
         isWhole(report, 1);
@@ -46,7 +46,7 @@ final class CallReportsTest {
     }
 
     @Test
-    void affinityTellsOfEachRoute() {
+    void affinityReportCoversEachRoute() {
         AffinityReport report = new AffinityReport(List.of(
                 new AffinityRow(Route.RANDOM, PipelineZone.USUAL, 25, outcome()),
                 new AffinityRow(Route.NEAR, PipelineZone.OVERLOAD, 60, outcome())));
@@ -55,7 +55,7 @@ final class CallReportsTest {
     }
 
     @Test
-    void chainTellsOfEachPhase() {
+    void chainReportCoversEachPhase() {
         ChainReport report = new ChainReport(List.of(
                 new ChainRow(false, "slow", "alone", outcome()),
                 new ChainRow(false, "slow", "chain", outcome()),

@@ -30,7 +30,7 @@ final class HttpCallsTest {
     }
 
     @Test
-    void answerAndDeadlineArePassedOn() throws IOException, InterruptedException {
+    void responseAndDeadlineArePropagated() throws IOException, InterruptedException {
         try (HttpService service = service((path, left) -> HttpService.Answer.of(path + " " + left.orElseThrow()))) {
             assertThat(http.get(address(service), "/page", PATIENCE)).isEqualTo("/page PT30S");
             assertThat(http.getAsync(address(service), "/page", PATIENCE).join())
@@ -39,7 +39,7 @@ final class HttpCallsTest {
     }
 
     @Test
-    void overloadIsRejectionAndFailureBehindIsAnswer() throws IOException {
+    void overloadIsARejectionAndDownstreamFailureIsAResponse() throws IOException {
         try (HttpService service =
                 service((path, left) -> new HttpService.Answer(Integer.parseInt(path.substring(1)), "no"))) {
             HostPort address = address(service);
@@ -53,7 +53,7 @@ final class HttpCallsTest {
     }
 
     @Test
-    void whatCannotBeReachedHasNotGotTheCall() throws IOException {
+    void callToAnUnreachableHostCountsAsNotSent() throws IOException {
         HttpService gone = service((path, left) -> HttpService.Answer.of("never"));
         HostPort address = address(gone);
         gone.close();

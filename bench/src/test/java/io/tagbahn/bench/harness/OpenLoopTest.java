@@ -33,7 +33,7 @@ final class OpenLoopTest {
     }
 
     @Test
-    void callsThatWereDueDuringAPauseCarryIt() throws InterruptedException {
+    void latencyOfCallsDueDuringAPauseIncludesThePause() throws InterruptedException {
         AtomicLong made = new AtomicLong();
         Duration pause = Duration.ofMillis(500);
         LoopOutcome outcome = new OpenLoop(100, this::tick, () -> {
@@ -49,7 +49,7 @@ final class OpenLoopTest {
     }
 
     @Test
-    void failuresAreNotAmongTheCalls() throws InterruptedException {
+    void failuresAreCountedSeparately() throws InterruptedException {
         LoopOutcome outcome = new OpenLoop(
                         100, this::tick, () -> CompletableFuture.failedFuture(new IllegalStateException("no")))
                 .run(Duration.ofMillis(100));
@@ -58,7 +58,7 @@ final class OpenLoopTest {
     }
 
     @Test
-    void rateThatIsNoneIsRefused() {
+    void invalidRateIsRejected() {
         assertThatThrownBy(() -> new OpenLoop(0, this::tick, () -> CompletableFuture.completedFuture("x")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("0");

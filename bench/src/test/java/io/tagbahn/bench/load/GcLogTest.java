@@ -18,7 +18,7 @@ final class GcLogTest {
     private Path folder;
 
     @Test
-    void pausesSinceTheLastTimeAreCountedAndTheHeapIsThatAfterTheLast() throws IOException {
+    void reportsNewPausesAndTheHeapAfterTheLastOne() throws IOException {
         Path file = folder.resolve("gc.log");
         GcLog log = new GcLog(folder);
         assertThat(log.sinceLast()).isEqualTo(Pauses.NONE);

@@ -67,7 +67,7 @@ final class LoadBenchIT {
     }
 
     @Test
-    void rateIsKeptByAllProcessesTogetherAndNothingIsLeftInARegistryThatRunsAlready() {
+    void processesShareTheRateAndCleanUpAnExistingRegistry() {
         try (RunningCluster cluster = new TestingClusters(folder).start(1, 1, List.of())) {
             HostPort address = cluster.nodes().get(0).address();
             List<LoadRow> rows = LoadBench.run(
@@ -87,7 +87,7 @@ final class LoadBenchIT {
     }
 
     @Test
-    void measurementThatIsBrokenOffLeavesNothingInARegistryThatRunsAlready() {
+    void abortedRunCleansUpAnExistingRegistry() {
         try (RunningCluster cluster = new TestingClusters(folder).start(1, 1, List.of());
                 RegistryClient client =
                         RegistryClient.connect(cluster.nodes().get(0).address().toString())) {
@@ -105,7 +105,7 @@ final class LoadBenchIT {
     }
 
     @Test
-    void sweepMarksTheHighestRateThatWasKept() {
+    void sweepMarksTheHighestSustainedRate() {
         List<LoadRow> rows = LoadBench.run(
                 plan(List.of(), List.of("heartbeat"), List.of(), true),
                 new TestingClusters(folder),

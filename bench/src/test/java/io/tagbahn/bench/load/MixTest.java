@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MixTest {
 
     @Test
-    void operationsComeInTheirShares() {
+    void operationsFollowTheirShares() {
         Mix mix = Mix.parse("tagDiscover=90, register=10");
         SplittableRandom random = new SplittableRandom(1);
         Map<Operation, Integer> counts = new EnumMap<>(Operation.class);
@@ -28,7 +28,7 @@ final class MixTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tagDiscover", "tagDiscover=3,heartbeat=1", "discover=1,serviceNames=2"})
-    void textIsReadAsItIsWritten(String text) {
+    void textRoundTrips(String text) {
         assertThat(Mix.parse(text)).hasToString(text);
         assertThat(Mix.parse(Mix.parse(text).toString())).isEqualTo(Mix.parse(text));
     }
@@ -36,7 +36,7 @@ final class MixTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "lookup", "tagDiscover=0", "tagDiscover=x", "tagDiscover=-1", "tagDiscover,tagDiscover"})
-    void textThatIsNoMixIsRefused(String text) {
+    void invalidMixIsRejected(String text) {
         assertThatThrownBy(() -> Mix.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

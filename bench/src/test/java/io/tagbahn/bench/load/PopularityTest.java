@@ -24,14 +24,14 @@ final class PopularityTest {
     }
 
     @Test
-    void withoutSkewAllAreAskedForAlike() {
+    void zeroSkewIsUniform() {
         for (double share : shares(Popularity.zipf(10, 0), 10)) {
             assertThat(share).isCloseTo(0.1, within(0.01));
         }
     }
 
     @Test
-    void withSkewTheNthIsAskedForInProportionToItsRank() {
+    void skewedPopularityFollowsRank() {
         double[] shares = shares(Popularity.zipf(100, 1), 100);
         double harmonic = 5.187377517639621; // 1 + 1/2 + ... + 1/100
         assertThat(shares[0]).isCloseTo(1 / harmonic, within(0.01));
@@ -49,7 +49,7 @@ final class PopularityTest {
     }
 
     @Test
-    void nothingToAskForIsRefused() {
+    void emptyPopulationIsRejected() {
         assertThatThrownBy(() -> Popularity.zipf(0, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Popularity.zipf(1, -1)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -43,7 +43,7 @@ class OverloadReportTest {
                     row(true, Manners.OBEDIENT, 10, 950))));
 
     @Test
-    void goodputIsToldAsAShareOfTheBest() {
+    void goodputIsReportedAsAShareOfTheBest() {
         List<List<String>> table = report.table();
         assertThat(table)
                 .hasSize(4)
@@ -56,7 +56,7 @@ class OverloadReportTest {
     }
 
     @Test
-    void roundsGiveMeanRatesAndHideNoBadOne() {
+    void roundsAreAveragedWithoutHidingABadOne() {
         OverloadRow good = row(true, Manners.OBEDIENT, 2, 1_000);
         OverloadRow neverBack = row(false, Manners.OBEDIENT, 2, 100);
 
@@ -78,7 +78,7 @@ class OverloadReportTest {
     }
 
     @Test
-    void plansHaveTheirBounds() {
+    void plansAreValidated() {
         OverloadPlan full = OverloadPlan.full();
         assertThat(full.times()).contains(0.5, 1.0, 2.0, 5.0, 10.0);
         assertThatThrownBy(() -> new OverloadPlan(

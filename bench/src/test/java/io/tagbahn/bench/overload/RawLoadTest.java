@@ -75,7 +75,7 @@ class RawLoadTest {
     }
 
     @Test
-    void allThatIsDueIsSentAndAnswered() throws Exception {
+    void everyDueCallIsSentAndAnswered() throws Exception {
         Offered offered = run(AdmissionHook.PerLoop.OPEN, open(Manners.OBEDIENT));
         assertThat(offered.calls).isBetween(195L, 202L);
         assertThat(offered.good).isEqualTo(offered.calls);
@@ -97,7 +97,7 @@ class RawLoadTest {
     }
 
     @Test
-    void naiveCallersCallAgainThreeTimesAndTellNoDeadline() throws Exception {
+    void naiveCallersRetryThreeTimesAndSendNoDeadline() throws Exception {
         Optional<EncodedResponse> refusal = Optional.of(refusal(Signal.TRY_ELSEWHERE, Optional.empty()));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.NAIVE));
         assertThat(offered.good).isZero();
@@ -108,7 +108,7 @@ class RawLoadTest {
     }
 
     @Test
-    void quietCallersDoNotCallAgain() throws Exception {
+    void quietCallersDoNotRetry() throws Exception {
         Optional<EncodedResponse> refusal =
                 Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.QUIET));
@@ -116,7 +116,7 @@ class RawLoadTest {
     }
 
     @Test
-    void obedientCallersKeepBackWhatWouldBeRefusedAndStayWithinTheirBudget() throws Exception {
+    void obedientCallersThrottleAndStayWithinTheirRetryBudget() throws Exception {
         Optional<EncodedResponse> refusal =
                 Optional.of(refusal(Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(100))));
         Offered offered = run((method, waited, now) -> refusal, open(Manners.OBEDIENT));

@@ -24,21 +24,21 @@ final class LinearFitTest {
     }
 
     @Test
-    void pricesThatMadeTheCostsAreFound() {
+    void recoversTheCoefficients() {
         LinearFit fit = LinearFit.of(FACTORS, costs(20, 30, 1.5));
         assertThat(fit.at(new double[] {1, 0, 0})).isCloseTo(20, within(1e-6));
         assertThat(fit.at(new double[] {1, 1_000, 10})).isCloseTo(20 + 30_000 + 15, within(1e-3));
     }
 
     @Test
-    void noPriceIsBelowZero() {
+    void coefficientsAreNeverNegative() {
         LinearFit fit = LinearFit.of(FACTORS, costs(200, -5, 1));
         assertThat(fit.at(new double[] {0, 1, 0})).isZero();
         assertThat(fit.at(new double[] {1, 0, 0})).isPositive();
     }
 
     @Test
-    void factorThatNeverVariesDoesNoHarm() {
+    void constantFactorIsHarmless() {
         List<double[]> same = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             same.add(new double[] {1, 2});
@@ -48,7 +48,7 @@ final class LinearFitTest {
     }
 
     @Test
-    void withoutCostsEverythingIsFree() {
+    void zeroCostsGiveZeroCoefficients() {
         assertThat(LinearFit.of(List.of(), new double[0]).at(new double[] {1, 2, 3}))
                 .isZero();
     }

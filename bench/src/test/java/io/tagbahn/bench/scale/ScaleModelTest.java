@@ -19,7 +19,7 @@ final class ScaleModelTest {
     }
 
     @Test
-    void registrationIsOneMessageANodeHoweverManyTags() {
+    void registrationSendsOneMessagePerNodeRegardlessOfTags() {
         ScaleModel five = ScaleModel.of(5, 3);
         assertThat(five.messages(ScaleOperation.REGISTER, 1)).isBetween(2.0, 4.0);
         assertThat(five.messages(ScaleOperation.REGISTER, 100)).isEqualTo(4);
@@ -27,7 +27,7 @@ final class ScaleModelTest {
     }
 
     @Test
-    void heartbeatGoesToThreeHomesWhateverTheTagsAndTheNodes() {
+    void heartbeatGoesToThreeHomesRegardlessOfTagsAndNodes() {
         assertThat(ScaleModel.of(5, 3).messages(ScaleOperation.HEARTBEAT, 1)).isCloseTo(3 - 3.0 / 5, within(0.2));
         assertThat(ScaleModel.of(100, 3).messages(ScaleOperation.HEARTBEAT, 1_000))
                 .isBetween(2.8, 3.0);
@@ -42,7 +42,7 @@ final class ScaleModelTest {
     }
 
     @Test
-    void estimatesFollowThePricesOfWhatRan() {
+    void estimatesFollowTheMeasuredCosts() {
         List<CostRow> rows = new ArrayList<>();
         for (int nodes : List.of(1, 3, 5)) {
             for (int tags : List.of(1, 10, 100)) {

@@ -29,14 +29,14 @@ final class ScalePlanTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
+    void invalidPlanIsRejected() {
         assertThatThrownBy(() -> plan(List.of(), List.of(1))).hasMessageContaining("tags");
         assertThatThrownBy(() -> plan(List.of(10, 1), List.of(1))).hasMessageContaining("ascending");
         assertThatThrownBy(() -> plan(List.of(1), List.of(0))).hasMessageContaining("nodes");
     }
 
     @Test
-    void instancesHaveTagsOfTheirOwnAndShareServices() {
+    void instancesHaveUniqueTagsAndShareServices() {
         Population population = new Population(10, 1);
         assertThat(population.tags(0)).hasSize(10).doesNotContainAnyElementsOf(population.tags(1));
         assertThat(Population.id(0)).isNotEqualTo(Population.id(Population.SERVICES));

@@ -67,7 +67,7 @@ final class ScaleReportTest {
     }
 
     @Test
-    void pageNeedsNothingFromElsewhere() {
+    void pageIsSelfContained() {
         String html = report().html("a machine");
         assertThat(html).contains("11000").doesNotContain("<script", "src=", "href=", "@import", "url(");
         assertThat(html.replace("http://www.w3.org/2000/svg", "")).doesNotContain("http");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class SummaryTest {
 
     @Test
-    void figuresAreThoseOfTheTextbook() {
+    void statisticsMatchTextbookValues() {
         Summary summary = Summary.ofNanos(new long[] {4_000_000, 2_000_000, 9_000_000, 5_000_000});
         assertThat(summary.samples()).isEqualTo(4);
         assertThat(summary.meanMillis()).isEqualTo(5);
@@ -21,7 +21,7 @@ final class SummaryTest {
     }
 
     @Test
-    void ninetyFiveOfAHundredAreNotAboveTheNinetyFifthPercentile() {
+    void ninetyFifthPercentileCovers95Of100Samples() {
         Summary summary = Summary.ofNanos(
                 LongStream.rangeClosed(1, 100).map(i -> i * 1_000_000).toArray());
         assertThat(summary.p95Millis()).isEqualTo(95);
@@ -29,7 +29,7 @@ final class SummaryTest {
     }
 
     @Test
-    void oneTimeHasNoDeviationAndNoTimeHasNoSummary() {
+    void oneSampleHasNoDeviationAndZeroSamplesHaveNoSummary() {
         assertThat(Summary.ofNanos(new long[] {7_000_000}).stdevMillis()).isZero();
         assertThatThrownBy(() -> Summary.ofNanos(new long[0])).isInstanceOf(IllegalArgumentException.class);
     }

@@ -72,7 +72,7 @@ final class ThesisBenchIT {
     }
 
     @Test
-    void namesAreAsManyAsTheTagsAndAllDifferent() {
+    void generatesOneUniqueNamePerTag() {
         List<ServiceName> names = Workload.namesOf(ThesisBench.triples());
         assertThat(names).hasSize(1_000).doesNotHaveDuplicates();
     }

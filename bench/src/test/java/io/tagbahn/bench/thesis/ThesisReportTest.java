@@ -49,7 +49,7 @@ final class ThesisReportTest {
     }
 
     @Test
-    void pageNeedsNothingFromElsewhere() {
+    void pageIsSelfContained() {
         String html = report().html("a machine of <two> & more");
         assertThat(html)
                 .contains("&lt;two&gt; &amp; more")

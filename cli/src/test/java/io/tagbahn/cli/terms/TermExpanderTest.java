@@ -41,7 +41,7 @@ final class TermExpanderTest {
                 "<http://a/s> <http://a/p> <http://a/o> . # said so | <http://a/s> <http://a/p> <http://a/o>"
             },
             delimiter = '|')
-    void tagIsWrittenOut(String typed, String sent) {
+    void tagIsExpanded(String typed, String sent) {
         assertThat(terms.tag(typed)).isEqualTo(sent);
     }
 
@@ -59,13 +59,13 @@ final class TermExpanderTest {
                 ":s :p * | *"
             },
             delimiter = '|')
-    void objectOfAStatementIsWrittenOut(String typed, String object) {
+    void statementObjectIsExpanded(String typed, String object) {
         assertThat(terms.statement(typed))
                 .isEqualTo("<http://example.org/obras#s> <http://example.org/obras#p> " + object);
     }
 
     @Test
-    void starAndAStandInStatements() {
+    void starAndAAreAllowedInStatements() {
         assertThat(terms.statement("* a :Obra")).isEqualTo("* a <http://example.org/obras#Obra>");
     }
 
@@ -97,7 +97,7 @@ final class TermExpanderTest {
     }
 
     @Test
-    void declaredPrefixDoesNotTakeAnIriApart() {
+    void declaredPrefixDoesNotSplitAnIri() {
         TermExpander http = new TermExpander(Map.of("http", "http://elsewhere.org/"), Optional.empty());
         assertThat(http.tag("http://example.org/x")).isEqualTo("http://example.org/x");
     }
@@ -112,18 +112,18 @@ final class TermExpanderTest {
     }
 
     @Test
-    void wordWithoutAColonIsNoTerm() {
+    void wordWithoutAColonIsNotATerm() {
         assertThatThrownBy(() -> terms.statement(":Obra temUmGenero :Terror"))
                 .hasMessageContaining("'temUmGenero' at offset 6");
     }
 
     @Test
-    void openBracketIsNamedWithItsPlace() {
+    void unclosedBracketIsReportedWithItsPosition() {
         assertThatThrownBy(() -> terms.statement(":a <http://x :b")).hasMessageContaining("offset 3");
     }
 
     @Test
-    void termsAreShortenedForPeople() {
+    void termsAreShortenedForDisplay() {
         assertThat(terms.abbreviate("<http://example.org/obras#Livro> <http://www.w3.org/2000/01/rdf-schema#subClassOf>"
                         + " <http://elsewhere.org/x/y> \"<http://example.org/obras#Livro>\""))
                 .isEqualTo(":Livro rdfs:subClassOf <http://elsewhere.org/x/y> \"<http://example.org/obras#Livro>\"");

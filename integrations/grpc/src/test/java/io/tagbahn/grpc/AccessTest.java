@@ -131,7 +131,7 @@ class AccessTest {
     }
 
     @Test
-    void aChannelIsUnavailableUntilItsTokenFileIsThere() throws IOException {
+    void channelIsUnavailableUntilItsTokenFileExists() throws IOException {
         ManagedChannel channel = books();
         fails(channel, Status.Code.UNAVAILABLE, tokenFile.toString());
 
@@ -140,14 +140,14 @@ class AccessTest {
     }
 
     @Test
-    void callsAreUnavailableWhereTheAddressOfTheRegistryIsNone() throws IOException {
+    void callsAreUnavailableIfTheRegistryAddressIsInvalid() throws IOException {
         mount(registry.tokenFor("books"));
         System.setProperty("tagbahn.registry", "127.0.0.1:port");
         fails(books(), Status.Code.UNAVAILABLE, "cannot create a registry client");
     }
 
     @Test
-    void theEnvironmentAsksForTlsAsItDoesOfTheCommandLine() {
+    void environmentEnablesTlsAsForTheCommandLine() {
         System.clearProperty("tagbahn.tls-ca");
         System.clearProperty("tagbahn.token-file");
         String address = registry.address();

@@ -83,7 +83,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void aServerIsHandedOutWhileItSaysThatItServes() {
+    void serverIsDiscoverableWhileServing() {
         register("whole", "");
         register("books", BOOKS); // the server does not know this service yet
         awaitHandedOut("books", false);
@@ -107,7 +107,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void aServerThatIsGoneIsNotHandedOutThoughItsLeaseLives() {
+    void stoppedServerIsNotDiscoverableDespiteALiveLease() {
         register("whole", "");
         assertThat(isHandedOut("whole")).isTrue();
         server.shutdownNow();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SharedRegistriesTest {
 
     @Test
-    void channelsOfOneRegistryShareAClientThatIsClosedWithTheLastOfThem() {
+    void channelsShareOneClientThatClosesWithTheLastChannel() {
         SharedRegistries shared = new SharedRegistries(address -> RegistryClient.connect(address));
         TagbahnNameResolver.Loan first = shared.borrow("127.0.0.1:1");
         TagbahnNameResolver.Loan second = shared.borrow("127.0.0.1:1");

@@ -104,7 +104,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void aServiceIsCalledByItsNameWhoeverOffersItNow() {
+    void callsByNameReachTheCurrentInstances() {
         serve("books", "a", List.of(), Map.of());
         ManagedChannel channel = channel("tagbahn:///books");
         assertThat(answering(channel, 4)).containsExactly("a");
@@ -114,7 +114,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void aServiceIsCalledByWhatItMeans() throws Exception {
+    void serviceIsCalledByConcept() throws Exception {
         Path works = Files.writeString(
                 folder.resolve("works.ttl"),
                 "<http://example.org/Book> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <http://example.org/#Work> .",
@@ -130,7 +130,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void callsOfAServiceThatNobodyOffersAreUnavailableAndSayWhy() {
+    void serviceWithoutInstancesIsUnavailableWithAReason() {
         ManagedChannel channel = channel("tagbahn://" + cluster.addresses() + "/nobody");
         assertThatThrownBy(() -> WhoService.ask(channel)).isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
             assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
@@ -139,7 +139,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void callsAreUnavailableWhereTheRegistryWasNeverThereAndGoOnWhereItHasGone() {
+    void callsFailIfTheRegistryWasNeverReachedButSurviveAnOutage() {
         RegisteredServer server = serve("books", "a", List.of(), Map.of());
         ManagedChannel known = channel("tagbahn:///books");
         assertThat(answering(known, 2)).containsExactly("a");
@@ -160,7 +160,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void theServiceConfigOfTheInstancesIsTheChannels() {
+    void channelUsesTheInstancesServiceConfig() {
         // No call can meet this timeout.
         String config = "{\"methodConfig\":[{\"name\":[{\"service\":\"Who\"}],\"timeout\":\"0.000000001s\"}]}";
         serve("slow", "a", List.of(), Map.of("grpc.service-config", config));
@@ -189,7 +189,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void theInstanceThatIsOutOfServiceIsNotCalledAnyMore() {
+    void outOfServiceInstanceIsNoLongerCalled() {
         RegisteredServer a = serve("books", "a", List.of(), Map.of());
         serve("books", "b", List.of(), Map.of());
         ManagedChannel channel = channel("tagbahn:///books");
@@ -200,7 +200,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void anInstanceOfAnotherPortIsCalledThere() {
+    void instanceIsCalledOnItsNamedPort() {
         Server server = WhoService.start("a");
         opened.add(server::shutdownNow);
         Instance instance = Instance.of(new ServiceName("mixed"), HostPort.parse("127.0.0.1:1"))
@@ -221,7 +221,7 @@ class TagbahnNameResolverTest {
     }
 
     @Test
-    void hostNamesAreLookedUpAgainWhereTheyWereNotKnownAndWhenTheChannelAsks() {
+    void hostNamesAreResolvedAgainAfterFailureAndOnRefresh() {
         for (String address : List.of("a.test:1", "b.test:1")) {
             Instance instance = Instance.of(new ServiceName("named"), HostPort.parse(address));
             registry.register(instance, List.of(), RegistrationListener.NONE)

@@ -22,7 +22,7 @@ class TagbahnTargetTest {
     }
 
     @Test
-    void aNameIsAService() {
+    void plainNameIsAService() {
         TagbahnTarget target = parsed("tagbahn:///books");
         assertThat(target.hosts()).isEqualTo(CallTarget.named("books"));
         assertThat(target.registry()).isEmpty();
@@ -31,12 +31,12 @@ class TagbahnTargetTest {
     }
 
     @Test
-    void theNodeThatIsNamedIsAsked() {
+    void nodeNamedInTheTargetIsUsed() {
         assertThat(parsed("tagbahn://[::1]:21300/books").registry()).contains(HostPort.parse("[::1]:21300"));
     }
 
     @Test
-    void whatIsWrittenIsRead() {
+    void targetRoundTrips() {
         String iri = "http://example.org/obras?a=1&b=c+d#Livro";
         TagbahnTarget concept = parsed(TagbahnTarget.concept(iri));
         assertThat(concept.hosts()).isEqualTo(CallTarget.meaning(iri));
@@ -48,7 +48,7 @@ class TagbahnTargetTest {
     }
 
     @Test
-    void parametersSayMore() {
+    void queryParametersAreParsed() {
         assertThat(parsed("tagbahn:///?concept=urn:a&mode=any&subjects=true&port=admin&authority=a.example"))
                 .satisfies(target -> {
                     assertThat(target.hosts())
@@ -76,7 +76,7 @@ class TagbahnTargetTest {
                 "tagbahn:///?konzept=urn:a | one of the keys authority, concept",
                 "tagbahn://node/books | PORT",
             })
-    void whatIsNoTargetIsRefusedSayingWhy(String text, String why) {
+    void invalidTargetIsRejectedWithAReason(String text, String why) {
         assertThatThrownBy(() -> parsed(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(text)

@@ -66,7 +66,7 @@ class AccessTest {
     }
 
     @Test
-    void anApplicationIsRegisteredAndCalledWithATokenAndAFileOfAuthorities() {
+    void applicationIsRegisteredAndCalledWithATokenAndACaFile() {
         String token = "--tagbahn.token=" + registry.tokenFor("shop").token();
         try (ConfigurableApplicationContext provider = Shop.provider(registry.address(), "a", authorities(), token);
                 ConfigurableApplicationContext consumer = consumer(token)) {
@@ -104,7 +104,7 @@ class AccessTest {
     }
 
     @Test
-    void aRevokedTokenIsWarnedOfOnceAndTheLastListStands() {
+    void revokedTokenLogsOneWarningAndKeepsTheLastList() {
         register("maps", "10.0.0.6:8080");
         NewToken token = registry.tokenFor("maps");
         try (ConfigurableApplicationContext consumer = consumer("--tagbahn.token=" + token.token());

@@ -99,7 +99,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void anApplicationIsRegisteredAsItsPropertiesSayAndFoundByBothClients() {
+    void applicationIsRegisteredFromItsPropertiesAndFoundByBothClients() {
         provider(
                 "a",
                 "--tagbahn.locality.zone=z1",
@@ -135,7 +135,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void theLoadBalancerCallsWhoeverIsThereNowByNameAndByMeaning() throws Exception {
+    void loadBalancerCallsCurrentInstancesByNameAndByConcept() throws Exception {
         Path works = Files.writeString(
                 folder.resolve("works.ttl"),
                 "<http://example.org/Bookshop> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <http://example.org/Shop> .",
@@ -156,7 +156,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void theLoadBalancerStaysInItsZoneWhereThatIsConfigured() {
+    void loadBalancerStaysInItsZoneIfConfigured() {
         provider("near", "--tagbahn.locality.zone=z1");
         provider("far", "--tagbahn.locality.zone=z2");
         ConfigurableApplicationContext consumer =
@@ -167,7 +167,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void anApplicationThatRefusesTrafficIsNotHandedOutUntilItAcceptsItAgain() {
+    void applicationIsNotDiscoverableWhileItRefusesTraffic() {
         ConfigurableApplicationContext a = provider("a");
         assertThat(registry.discover("shop").instances()).hasSize(1);
 
@@ -179,7 +179,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void anApplicationThatEndsServesOnWhileNobodyIsSentToItAndIsGoneFromTheRegistryBeforeItsServerStops() {
+    void applicationDrainsAndDeregistersBeforeItsServerStops() {
         ConfigurableApplicationContext a = provider("a");
         String direct = "http://" + registry.discover("shop").instances().get(0).address() + "/who";
         provider("b");
@@ -215,7 +215,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void theLastInstancesStandWhileTheRegistryIsGoneAndHealthIsUnknownThenNotDown() {
+    void outageKeepsTheLastInstancesAndReportsHealthUnknown() {
         ConfigurableApplicationContext provider = provider("a");
         ConfigurableApplicationContext consumer = consumer("--tagbahn.discovery.timeout=300ms");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
@@ -235,7 +235,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void noMoreServicesAreWatchedThanMayBeAndTheOneAskedForLongestAgoGoes() {
+    void watchLimitEvictsTheLeastRecentlyUsedService() {
         provider("a");
         ConfigurableApplicationContext consumer = consumer("--tagbahn.discovery.services-max=2");
         DiscoveryClient client = consumer.getBean(DiscoveryClient.class);
@@ -255,7 +255,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void aClientOfTheApplicationsOwnIsLeftAloneWhereItIsSwitchedOff() {
+    void applicationsOwnClientIsLeftAloneWhenDisabled() {
         ConfigurableApplicationContext off = Shop.withOwnClient(cluster.addresses(), "--tagbahn.enabled=false");
         opened.push(off);
         assertThat(off.getBeansOfType(RegistryClient.class)).containsOnlyKeys("own");
@@ -263,7 +263,7 @@ class SpringCloudTest {
     }
 
     @Test
-    void nothingIsDoneWhereItIsSwitchedOff() {
+    void nothingHappensWhenDisabled() {
         ConfigurableApplicationContext off = consumer("--tagbahn.enabled=false");
         assertThat(off.getBeansOfType(RegistryClient.class)).isEmpty();
         ConfigurableApplicationContext quiet = Shop.provider(

@@ -38,7 +38,7 @@ class TagbahnPropertiesTest {
     }
 
     @Test
-    void whereNothingIsSaidANodeOnThisMachineIsAsked() {
+    void defaultsToALocalNode() {
         TagbahnProperties defaults = bound(Map.of());
         assertThat(defaults.enabled()).isTrue();
         assertThat(defaults.registration().drain()).isEqualTo(Duration.ofSeconds(5));
@@ -49,7 +49,7 @@ class TagbahnPropertiesTest {
     }
 
     @Test
-    void whatIsSaidIsTheClients() {
+    void propertiesAreMappedToTheClient() {
         RegistryClientConfig config = TagbahnAutoConfiguration.config(
                 bound(Map.of(
                         "tagbahn.registries", "10.0.0.1:21300,[::1]:21301",
@@ -71,7 +71,7 @@ class TagbahnPropertiesTest {
     }
 
     @Test
-    void anyFileOfTlsIsEnoughToEncrypt() {
+    void anyTlsFileEnablesEncryption() {
         assertThat(tls(Map.of("tagbahn.tls.enabled", "true"))).contains(TlsConfig.defaults());
         assertThat(tls(Map.of("tagbahn.tls.authorities", "ca.pem"))).contains(TlsConfig.trusting(Path.of("ca.pem")));
         assertThat(tls(Map.of("tagbahn.tls.certificate", "own.pem", "tagbahn.tls.key", "own.key")))
@@ -85,12 +85,12 @@ class TagbahnPropertiesTest {
     }
 
     @Test
-    void theTokenIsShownToNobodyElse() {
+    void tokenIsNotExposed() {
         assertThat(bound(Map.of("tagbahn.token", "s3cret")).toString()).doesNotContain("s3cret");
     }
 
     @Test
-    void whatIsWrongIsRefusedByName() {
+    void invalidPropertyIsRejectedByName() {
         assertThatThrownBy(() -> bound(Map.of("tagbahn.token", "a", "tagbahn.token-file", "b")))
                 .satisfies(error -> assertThat(root(error)).hasMessageContaining("tagbahn.token-file"));
         assertThatThrownBy(() -> bound(Map.of("tagbahn.registration.drain", "-1s")))

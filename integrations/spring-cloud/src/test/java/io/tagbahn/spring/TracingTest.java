@@ -42,7 +42,7 @@ class TracingTest {
     }
 
     @Test
-    void theTraceOfAQuestionGoesOnInTheRegistry(@TempDir Path folder) throws IOException {
+    void lookupTraceContinuesInTheRegistry(@TempDir Path folder) throws IOException {
         HttpServer collector = collector();
         String endpoint = "http://127.0.0.1:" + collector.getAddress().getPort() + "/api/v2/spans";
         try (RegistryCluster cluster = RegistryCluster.start(folder, 1, Map.of("trace.endpoint", endpoint));

@@ -36,7 +36,7 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
-    void stageThatIsLateIsCancelledAndItsAnswerOfNoEffect() {
+    void lateStageIsCancelledAndItsResultIgnored() {
         Caller caller = callerOf(1, CallerConfig.defaults());
         CompletableFuture<String> stage = new CompletableFuture<>();
         CompletableFuture<String> answer =
@@ -49,7 +49,7 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
-    void callsPastTheBulkheadWaitOnlySoLong() {
+    void bulkheadWaitIsBounded() {
         BulkheadConfig two = BulkheadConfig.defaults().withCallsMax(2).withWaiting(1, Duration.ofMillis(100));
         Caller caller = callerOf(1, CallerConfig.defaults().withBulkhead(two));
         caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
@@ -71,7 +71,7 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
-    void placeThatIsLeftGoesToWhoWaits() {
+    void releasedPermitGoesToAWaitingCall() {
         BulkheadConfig one = BulkheadConfig.defaults().withCallsMax(1);
         Caller caller = callerOf(1, CallerConfig.defaults().withBulkhead(one));
         CompletableFuture<String> stage = new CompletableFuture<>();
@@ -87,7 +87,7 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
-    void oneHostGetsNoMoreThanItsPart() {
+    void oneHostGetsAtMostItsShare() {
         BulkheadConfig four = BulkheadConfig.defaults().withPerHostMax(4);
         Caller caller = callerOf(2, CallerConfig.defaults().withBulkhead(four));
         for (int i = 0; i < 8; i++) {
@@ -130,7 +130,7 @@ final class CallerAdmissionTest extends CallerFixture {
     }
 
     @Test
-    void callThatPausesIsNotRepeatedOnceTheCallerIsClosed() {
+    void callInBackoffIsNotRetriedAfterClose() {
         Caller caller = callerOf(2, CallerConfig.defaults());
         CompletableFuture<String> answer = caller.<String>callAsync(
                         Idempotency.IDEMPOTENT, host -> failing(host, new IOException("reset")))

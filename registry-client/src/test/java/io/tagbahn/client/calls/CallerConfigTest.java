@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class CallerConfigTest {
 
     @Test
-    void defaultsAreThoseOfTheDocumentation() {
+    void defaultsAreAsDocumented() {
         assertThat(CallerConfig.defaults())
                 .isEqualTo(new CallerConfig(
                         Duration.ofSeconds(1),

@@ -69,7 +69,7 @@ final class CallerExamplesTest {
     }
 
     @Test
-    void callsByNameWithBlockingAndWithout() throws InterruptedException, ExecutionException, TimeoutException {
+    void blockingAndAsyncCallsByName() throws InterruptedException, ExecutionException, TimeoutException {
         try (Caller cards = Caller.of(
                 registry, CallTarget.named("cards"), CallerConfig.defaults().withTimeout(PATIENCE))) {
             String methods =
@@ -110,7 +110,7 @@ final class CallerExamplesTest {
     }
 
     @Test
-    void failuresOfTheServiceAreItsAnswers() {
+    void serviceErrorsCountAsResponses() {
         try (Caller cards = Caller.of(
                 registry,
                 CallTarget.named("cards"),

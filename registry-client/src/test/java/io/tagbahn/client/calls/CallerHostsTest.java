@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class CallerHostsTest extends CallerFixture {
 
     @Test
-    void callWaitsForTheFirstListWithinItsTime() {
+    void callWaitsForTheFirstListUntilItsDeadline() {
         Caller caller = caller(CallerConfig.defaults());
         CompletableFuture<String> early =
                 caller.callAsync(Idempotency.IDEMPOTENT, this::answering).toCompletableFuture();
@@ -40,7 +40,7 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void listThatIsNotCompleteTakesNobodyAway() {
+    void incompleteListRemovesNoHost() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         list.list(List.of(TestingHosts.host(7)), false);
         assertThat(caller.hosts()).hasSize(4);
@@ -49,7 +49,7 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void emptyListThatIsNotCompleteSaysNothing() {
+    void emptyIncompleteListIsIgnored() {
         Caller caller = caller(CallerConfig.defaults());
         list.list(List.of(), false);
         CompletableFuture<String> early =
@@ -61,7 +61,7 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void emptyListIsBelievedAfterWhileOnly() {
+    void emptyListIsAcceptedOnlyAfterTheGracePeriod() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         list.list(List.of());
         time.pass(Duration.ofSeconds(29));
@@ -87,7 +87,7 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void registryThatComesBackEmptyTakesNoHostAwayUntilAllMayHaveRegisteredAgain() {
+    void emptyRestartedRegistryRemovesNoHostDuringTheGracePeriod() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         for (int second = 0; second < 60; second++) {
             list.unreachable();

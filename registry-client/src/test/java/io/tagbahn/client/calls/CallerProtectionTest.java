@@ -33,7 +33,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void whereAllHostsHaveFailedAtOnceTheyAreSoonTriedAgain() {
+    void hostsThatAllFailedTogetherAreRetriedSoon() {
         Caller caller = callerOf(
                 3, CallerConfig.defaults().withRetry(RetryConfig.none()).withThrottle(false));
         for (int i = 0; i < 15; i++) {
@@ -66,7 +66,7 @@ final class CallerProtectionTest extends CallerFixture {
 
     /** End to end: cancelled, interrupted and discarded probes release their permit. */
     @Test
-    void probesThatAreGivenUpGiveTheirPlaceBack() {
+    void abandonedProbesReleaseTheirPermit() {
         for (int trial = 0; trial < 1_000; trial++) {
             Random random = new Random(trial);
             SteppedTime now = new SteppedTime(random.nextLong());
@@ -112,7 +112,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void repetitionsStayWithinTheirBudget() {
+    void retriesStayWithinTheBudget() {
         CallerConfig config = new CallerConfig(
                 Duration.ofSeconds(1),
                 Optional.empty(),
@@ -132,7 +132,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void callsFailHereWhereTheHostsRejectMostOfThem() {
+    void callsAreThrottledLocallyIfHostsRejectMost() {
         Caller caller = callerOf(5, CallerConfig.defaults());
         for (int i = 0; i < 200; i++) {
             make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new HostRejected("full")));
@@ -144,7 +144,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void hostThatNamesTimeIsLeftAloneForIt() {
+    void hostsRetryAfterIsHonoured() {
         Caller caller = callerOf(2, CallerConfig.defaults());
         HostRejected later = new HostRejected("full", Optional.of(Duration.ofSeconds(5)));
         make(caller, Idempotency.IDEMPOTENT, host -> host.attempt() == 0 ? failing(host, later) : answering(host));
@@ -162,7 +162,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void hostThatDoesWorseThanTheOthersIsLeftOutForWhile() {
+    void outlierHostIsEjectedTemporarily() {
         CallerConfig config = CallerConfig.defaults().withThrottle(false);
         Caller caller = caller(new CallerConfig(
                 config.timeout(),
@@ -196,7 +196,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void hostThatNamesEndlessTimeIsCalledAgain() {
+    void endlessRetryAfterIsCapped() {
         Caller caller = callerOf(1, CallerConfig.defaults().withThrottle(false));
         HostRejected never = new HostRejected("full", Optional.of(Duration.ofSeconds(Long.MAX_VALUE)));
         make(caller, Idempotency.IDEMPOTENT, host -> failing(host, never));

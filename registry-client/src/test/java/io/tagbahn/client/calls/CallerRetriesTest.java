@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class CallerRetriesTest extends CallerFixture {
 
     @Test
-    void callThatIsNotIdempotentIsCarriedOutOnceAndItsOutcomeIsUnknown() {
+    void nonIdempotentCallRunsOnceWithUnknownOutcome() {
         Caller caller = callerOf(5, CallerConfig.defaults().withRetry(AT_ONCE));
         CompletableFuture<String> answer =
                 caller.callAsync(Idempotency.NOT_IDEMPOTENT, this::hanging).toCompletableFuture();
@@ -33,7 +33,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void failureAfterSendingOfCallThatIsNotIdempotentIsNotRepeated() {
+    void nonIdempotentCallIsNotRetriedAfterSending() {
         Caller caller = callerOf(5, CallerConfig.defaults().withRetry(AT_ONCE));
         CompletableFuture<String> answer =
                 call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new IOException("reset")));
@@ -42,7 +42,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void refusedConnectionAllowsAnotherHostWhateverTheCallDoes() {
+    void refusedConnectionAlwaysAllowsARetryOnAnotherHost() {
         Caller caller = callerOf(5, CallerConfig.defaults());
         CompletableFuture<String> answer = call(
                 caller,
@@ -58,7 +58,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void idempotentCallIsRepeatedOnAnotherHost() {
+    void idempotentCallIsRetriedOnAnotherHost() {
         Caller caller = callerOf(2, CallerConfig.defaults().withRetry(AT_ONCE));
         CompletableFuture<String> answer = call(
                 caller,
@@ -72,7 +72,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void repetitionsAvoidHostsThatHaveJustFailed() {
+    void retriesAvoidHostsThatJustFailed() {
         Caller caller = callerOf(8, CallerConfig.defaults());
         Instance well = caller.hosts().get(0).instance();
 
@@ -93,7 +93,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void onlyHostIsAskedAgainAfterPause() {
+    void onlyHostIsRetriedAfterBackoff() {
         Caller caller = callerOf(1, CallerConfig.defaults());
         CompletableFuture<String> answer = call(
                 caller,
@@ -104,7 +104,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void hostsAnswerIsNotRepeatedEvenWhereItIsFailure() {
+    void errorResponseIsNotRetried() {
         Caller caller = caller(
                 CallerConfig.defaults(),
                 error -> error instanceof NoSuchElementException ? FailureKind.ANSWERED : FailureKind.of(error),
@@ -118,7 +118,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void earlierAttemptThatMayHaveBeenCarriedOutIsNotForgotten() {
+    void possiblyExecutedEarlierAttemptIsRemembered() {
         Caller caller = callerOf(3, CallerConfig.defaults().withRetry(AT_ONCE));
         CompletableFuture<String> answer = call(
                 caller,
@@ -129,7 +129,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void callThatReachedNobodyIsSaidToHave() {
+    void callThatReachedNoHostIsReportedAsSuch() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         CompletableFuture<String> answer =
                 call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
@@ -138,7 +138,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void callThatIsToldToStopIsNotRepeated() {
+    void stopSignalPreventsRetries() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         Overloaded stop = new Overloaded("too long an answer", Signal.STOP, Optional.empty());
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, host -> failing(host, stop))))
@@ -147,7 +147,7 @@ final class CallerRetriesTest extends CallerFixture {
     }
 
     @Test
-    void attemptThatAHostDropsForItsDeadlineIsMadeElsewhere() {
+    void attemptDroppedForItsDeadlineIsRetriedElsewhere() {
         Caller caller = callerOf(
                 3,
                 CallerConfig.defaults()

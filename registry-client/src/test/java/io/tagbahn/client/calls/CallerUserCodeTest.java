@@ -45,7 +45,7 @@ final class CallerUserCodeTest extends CallerFixture {
     }
 
     @Test
-    void checkedAnswerIsWrapped() {
+    void checkedExceptionIsWrapped() {
         Caller caller = caller(CallerConfig.defaults(), error -> FailureKind.ANSWERED, CallListener.NONE);
         list.list(TestingHosts.hosts(1));
         assertThatThrownBy(() -> caller.call(Idempotency.IDEMPOTENT, host -> {
@@ -66,7 +66,7 @@ final class CallerUserCodeTest extends CallerFixture {
 
     @Test
     @SuppressWarnings("NullAway") // simulates a user error
-    void failureThatCannotBeClassifiedIsOfItsUsualKind() {
+    void classifierFailureFallsBackToTheDefaultKind() {
         Function<Throwable, FailureKind> silent = error -> null;
         Function<Throwable, FailureKind> throwing = error -> {
             throw new IllegalStateException("kinds");
@@ -92,7 +92,7 @@ final class CallerUserCodeTest extends CallerFixture {
     }
 
     @Test
-    void callIsRepeatedThoughTheListenerThrowsAnError() {
+    void callIsRetriedEvenIfTheListenerThrowsAnError() {
         Caller caller = caller(CallerConfig.defaults(), FailureKind::of, event -> {
             if (event instanceof CallEvent.Retried) {
                 throw new NoClassDefFoundError("metrics");

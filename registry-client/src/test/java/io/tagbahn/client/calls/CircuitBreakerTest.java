@@ -35,7 +35,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void failuresInRowOpenIt() {
+    void consecutiveFailuresOpenTheBreaker() {
         fail(4);
         succeed(1);
         fail(4);
@@ -47,7 +47,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void shareOfFailuresOpensItOnceThereAreEnoughCalls() {
+    void failureRateOpensTheBreakerAfterEnoughCalls() {
         for (int i = 0; i < 9; i++) {
             fail(1);
             succeed(1);
@@ -59,7 +59,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void failuresOfLongAgoDoNotCount() {
+    void oldFailuresDoNotCount() {
         for (int i = 0; i < 9; i++) {
             fail(1);
             succeed(1);
@@ -73,7 +73,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void asManyGoodProbesAsThereArePlacesCloseItTheFirstByItself() {
+    void closesAfterEnoughGoodProbesAndTheFirstRunsAlone() {
         fail(5);
         time.pass(OPEN_FOR);
         assertThat(breaker.admits(time.getAsLong())).isTrue();
@@ -92,7 +92,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void callsThatWereKeptFromItCountWithTheOneThatFailed() {
+    void blockedCallsCountWithTheFailedOne() {
         breaker.failed(breaker.acquire(), 3);
         assertThat(breaker.state()).isEqualTo(State.CLOSED);
         breaker.failed(breaker.acquire(), 0);
@@ -100,7 +100,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void oneBadProbeOpensItForAnotherWhile() {
+    void failedProbeReopensTheBreaker() {
         fail(5);
         time.pass(OPEN_FOR);
         breaker.failed(breaker.acquire());
@@ -112,7 +112,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void placeOfProbeThatWasNeverHeardOfIsGivenToAnother() {
+    void permitOfAnAbandonedProbeIsReassigned() {
         fail(5);
         time.pass(OPEN_FOR);
         breaker.acquire();
@@ -125,7 +125,7 @@ final class CircuitBreakerTest {
     }
 
     @Test
-    void outcomesOfCallsFromBeforeTheOutageSayNothing() {
+    void outcomesFromBeforeTheOutageAreIgnored() {
         long old = breaker.acquire();
         long older = breaker.acquire();
         fail(5);
@@ -141,7 +141,7 @@ final class CircuitBreakerTest {
 
     /** Cancelled, interrupted, discarded or forgotten probes never leave the breaker stuck. */
     @Test
-    void whateverProbesDoCallsFlowWithinTwoWaits() {
+    void callsResumeWithinTwoWaitsWhateverProbesDo() {
         for (int trial = 0; trial < TRIALS; trial++) {
             SplittableRandom random = new SplittableRandom(trial);
             SteppedTime now = new SteppedTime(random.nextLong());

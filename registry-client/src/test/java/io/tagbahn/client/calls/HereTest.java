@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class HereTest {
 
     @Test
-    void firstVariableThatIsSetNamesThePlace() {
+    void firstSetVariableGivesTheLocation() {
         Locality here = Here.from(Map.of(
                 "NODE_HOSTNAME", "machine-7",
                 "NODE_NAME", "other",
@@ -21,12 +21,12 @@ final class HereTest {
     }
 
     @Test
-    void nothingSetIsNowhere() {
+    void noVariablesGiveNoLocation() {
         assertThat(Here.from(Map.of("NODE_NAME", " "))).isEqualTo(Locality.UNKNOWN);
     }
 
     @Test
-    void valueThatCanBeNoNameIsPassedOver() {
+    void invalidValueIsSkipped() {
         assertThat(Here.from(Map.of("TAGBAHN_ZONE", "x".repeat(300), "ZONE", "b"))
                         .zone())
                 .hasValue("b");

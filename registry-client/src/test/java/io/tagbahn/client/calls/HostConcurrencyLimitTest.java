@@ -30,7 +30,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void growsByEachAnswerWhileItIsUsedUpToTheBulkhead() {
+    void growsWithEachResponseUpToTheBulkhead() {
         answers(10, 5, UNKNOWN);
         assertThat(room.limit()).isEqualTo(18);
         answers(100, 5, UNKNOWN);
@@ -38,7 +38,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void doesNotGrowWhereItIsNotUsed() {
+    void doesNotGrowWhileUnused() {
         for (int i = 0; i < 100; i++) {
             answered(3, 5, UNKNOWN);
         }
@@ -46,7 +46,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void rejectionShrinksItToLessThanWhatWasPending() {
+    void rejectionShrinksItBelowThePendingCount() {
         refused(6);
         assertThat(room.limit()).isEqualTo(3);
         refused(3);
@@ -54,7 +54,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void callsSentBeforeTheShrinkingShrinkItNoFurther() {
+    void callsSentBeforeAShrinkDoNotShrinkItAgain() {
         nowNanos = 100 * MILLI;
         room.recordOverload(6, 10 * MILLI, nowNanos);
         room.recordOverload(5, 20 * MILLI, nowNanos + MILLI);
@@ -62,7 +62,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void belowOneItIsShareOfCalls() {
+    void limitBelowOneIsAFractionOfCalls() {
         for (int i = 0; i < 5; i++) {
             refused(1);
         }
@@ -77,7 +77,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void answersThatTakeTwiceTheUsualShrinkIt() {
+    void doubledLatencyShrinksIt() {
         answers(50, 10, UNKNOWN);
         double before = room.limit();
         answers(12, 25, UNKNOWN);
@@ -85,7 +85,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void answersThatTakeLittleLongerThanUsualDoNot() {
+    void slightlyHigherLatencyDoesNotShrinkIt() {
         answers(50, 10, UNKNOWN);
         double before = room.limit();
         answers(12, 19, UNKNOWN);
@@ -93,13 +93,13 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void hostThatWasSlowFromTheStartIsFoundByThoseFartherAway() {
+    void initiallySlowHostIsDetectedByComparisonWithRemoteHosts() {
         answers(30, 100, 20e6);
         assertThat(room.limit()).isLessThan(8);
     }
 
     @Test
-    void mixOfFastAndSlowAnswersIsUsual() {
+    void mixedLatencyIsNormal() {
         for (int i = 0; i < 300; i++) {
             answered((int) Math.ceil(room.limit()), i % 2 == 0 ? 1 : 50, UNKNOWN);
         }
@@ -107,7 +107,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void whatWasLongAgoHoldsItBackLess() {
+    void oldOverloadCountsLess() {
         for (int i = 0; i < 10; i++) {
             refused(1);
         }
@@ -123,7 +123,7 @@ final class HostConcurrencyLimitTest {
     }
 
     @Test
-    void growsAgainWhenTheHostBearsMore() {
+    void growsAgainWhenTheHostRecovers() {
         refused(6);
         double before = room.limit();
         answers(200, 5, UNKNOWN);

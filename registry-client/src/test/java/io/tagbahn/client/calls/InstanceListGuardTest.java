@@ -44,14 +44,14 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void aCompleteListReplacesTheOneBeforeAtOnce() {
+    void completeListReplacesThePreviousOneImmediately() {
         listed(true, A, B);
         listed(true, B);
         assertThat(believed()).containsExactly(B);
     }
 
     @Test
-    void whatAnIncompleteListLacksIsKeptForALease() {
+    void instancesMissingFromAnIncompleteListAreKeptForALease() {
         listed(true, A);
         listed(false, B);
         assertThat(believed()).containsExactly(B, A);
@@ -63,7 +63,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void aCompleteListEndsTheDoubt() {
+    void completeListEndsTheGracePeriod() {
         listed(true, A);
         listed(false, B);
         listed(true, B);
@@ -71,7 +71,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void anEmptyListIsDoubted() {
+    void emptyListStartsAGracePeriod() {
         listed(true, A);
         listed(true);
         assertThat(believed()).containsExactly(A);
@@ -80,7 +80,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void whatIsMissingAfterAnOutageIsKeptUntilItMayHaveRegisteredAgain() {
+    void instancesMissingAfterAnOutageAreKeptUntilTheyCanReregister() {
         listed(true, A, B);
         unheardFor(RecoveryWindow.OUTAGE_MIN);
         listed(true, B);
@@ -92,7 +92,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void aRegistryThatCouldNotBeAskedForAMomentIsBelieved() {
+    void briefOutageStartsNoGracePeriod() {
         listed(true, A, B);
         unheardFor(RecoveryWindow.OUTAGE_MIN.minusNanos(1));
         listed(true, B);
@@ -100,7 +100,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void aChangeLongAfterAnOutageIsBelieved() {
+    void changeLongAfterAnOutageIsAccepted() {
         listed(true, A, B);
         unheardFor(Duration.ofMinutes(1));
         now = now.plus(InstanceListGuard.GRACE_PERIOD);
@@ -109,7 +109,7 @@ class InstanceListGuardTest {
     }
 
     @Test
-    void oneFailedQuestionIsNoOutage() {
+    void oneFailedRequestIsNotAnOutage() {
         listed(true, A, B);
         unheardFor(Duration.ZERO);
         now = now.plusSeconds(5);

@@ -26,7 +26,7 @@ class InstanceWatchTest {
     }
 
     @Test
-    void theEndOfADoubtIsToldUnasked() {
+    void endOfTheGracePeriodNotifiesTheListener() {
         time.pass(InstanceListGuard.GRACE_PERIOD.minusNanos(1));
         assertThat(sizesTold).containsExactly(1);
         time.pass(Duration.ofNanos(1));
@@ -34,7 +34,7 @@ class InstanceWatchTest {
     }
 
     @Test
-    void aLaterDoubtEndsInItsOwnTime() {
+    void laterGracePeriodHasItsOwnDeadline() {
         time.pass(Duration.ofSeconds(10));
         hosts.list(one);
         hosts.list(List.of());
@@ -45,7 +45,7 @@ class InstanceWatchTest {
     }
 
     @Test
-    void aClosedWatchTellsNothing() {
+    void closedWatchDeliversNothing() {
         watch.close();
         time.pass(InstanceListGuard.GRACE_PERIOD);
         assertThat(sizesTold).containsExactly(1);

@@ -136,7 +136,7 @@ final class LoadDistributionTest {
     }
 
     @Test
-    void weightGivesShares() {
+    void loadFollowsWeights() {
         List<Instance> hosts = List.of(
                 TestingHosts.host(0).withWeight(300),
                 TestingHosts.host(1),
@@ -152,7 +152,7 @@ final class LoadDistributionTest {
     }
 
     @Test
-    void newHostGetsItsShareBitByBit() {
+    void newHostRampsUpGradually() {
         List<Instance> old = TestingHosts.hosts(4);
         Instance fresh = TestingHosts.host(9);
         List<Instance> all = new ArrayList<>(old);
@@ -171,7 +171,7 @@ final class LoadDistributionTest {
     }
 
     @Test
-    void newHostIsNotGivenWhatTheOthersHadBefore() {
+    void newHostDoesNotCatchUpOnPastLoad() {
         SpreadConfig atOnce = SpreadConfig.defaults().withSlowStart(Duration.ZERO);
         List<Caller> callers = callers(20, CallerConfig.defaults().withSpread(atOnce));
         list.list(TestingHosts.hosts(2));
@@ -183,7 +183,7 @@ final class LoadDistributionTest {
     }
 
     @Test
-    void hostThatIsWellAgainGetsItsShareWithinSeconds() {
+    void recoveredHostRegainsItsShareWithinSeconds() {
         List<Instance> hosts = TestingHosts.hosts(3);
         List<Caller> callers = callers(2, CallerConfig.defaults().withAttemptTimeout(Duration.ofMillis(400)));
         list.list(hosts);
@@ -201,7 +201,7 @@ final class LoadDistributionTest {
 
     /** One of eight hosts hangs for seven seconds, like a process that is out of memory, and then restarts. */
     @Test
-    void hostThatHangsCostsFewCallsTheirTime() {
+    void hangingHostDelaysFewCalls() {
         List<Instance> hosts = TestingHosts.hosts(8);
         hosts.forEach(host -> stubs.put(host.id(), new Stub(Integer.MAX_VALUE, Duration.ofMillis(50))));
         CallerConfig config =
@@ -222,7 +222,7 @@ final class LoadDistributionTest {
 
     /** One small instance is in the callers' zone; nine idle ones are elsewhere. */
     @Test
-    void loneLocalHostTakesWhatItBearsAndTheOthersTheRest() {
+    void loneLocalHostTakesItsCapacityAndTheRestSpillsOver() {
         List<Instance> hosts = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             hosts.add(TestingHosts.host(i, i == 0 ? "a" : i < 5 ? "b" : "c"));
@@ -277,7 +277,7 @@ final class LoadDistributionTest {
 
     /** A slow local host is not preferred to a fast remote one. */
     @Test
-    void localHostThatBecomesSlowUnderLoadIsSpared() {
+    void localHostThatSlowsUnderLoadIsAvoided() {
         Instance local = TestingHosts.host(0, "a");
         List<Instance> hosts = new ArrayList<>(List.of(local));
         IntStream.range(1, 6).forEach(i -> hosts.add(TestingHosts.host(i, "b")));

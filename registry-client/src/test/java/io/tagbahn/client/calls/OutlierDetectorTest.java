@@ -32,7 +32,7 @@ final class OutlierDetectorTest {
     }
 
     @Test
-    void hostThatIsMuchSlowerThanThoseAsNearIsFound() {
+    void hostMuchSlowerThanEquallyNearHostsIsDetected() {
         assertThat(outliers.of(with(3, did(0, 51)), 0)).containsExactly(0);
         assertThat(outliers.of(with(3, did(0, 50)), 0)).isEmpty();
         OutlierDetector.Stats far = new OutlierDetector.Stats(100, 0, 3, 200e6);
@@ -40,19 +40,19 @@ final class OutlierDetectorTest {
     }
 
     @Test
-    void ofTwoHostsTheSlowerOneMayBeTheUsual() {
+    void slowerOfTwoHostsMayBeTheBaseline() {
         assertThat(outliers.of(with(1, did(0, 500)), 0)).isEmpty();
         assertThat(outliers.of(with(1, did(90, 10)), 0)).containsExactly(0);
     }
 
     @Test
-    void whereAllFailNobodyIsAnOutlier() {
+    void noOutlierIfAllHostsFail() {
         assertThat(outliers.of(with(0, did(90, 10), did(90, 10), did(95, 10)), 0))
                 .isEmpty();
     }
 
     @Test
-    void noMoreThanAShareIsLeftOutTheWorstFirst() {
+    void ejectionIsCappedAndTakesTheWorstFirst() {
         List<OutlierDetector.Stats> records = with(5, did(60, 10), did(90, 10), did(70, 10), did(80, 10));
         assertThat(outliers.of(records, 0)).containsExactly(1, 3, 2); // a third of nine
         assertThat(outliers.of(records, 2)).containsExactly(1);
@@ -60,7 +60,7 @@ final class OutlierDetectorTest {
     }
 
     @Test
-    void lastHostIsNeverLeftOut() {
+    void lastHostIsNeverEjected() {
         assertThat(outliers.of(with(0, did(100, 10)), 0)).isEmpty();
         OutlierDetector all = new OutlierDetector(EjectionConfig.defaults().withShareMax(1));
         assertThat(all.of(with(1, did(100, 10)), 0)).hasSize(1);

@@ -102,7 +102,7 @@ final class RegistryFeedTest {
     }
 
     @Test
-    void hostsOfTagsAreThoseOfAnyOfThemEachOnce() {
+    void tagsGiveTheDistinctUnionOfTheirHosts() {
         registry.register("books", "10.0.0.5:8080", OBRAS + "Livro", OBRAS + "Obra");
         registry.register("films", "10.0.0.6:8080", OBRAS + "Filme");
         try (Caller works =
@@ -114,7 +114,7 @@ final class RegistryFeedTest {
     }
 
     @Test
-    void hostsAreFoundByMeaning() throws Exception {
+    void hostsAreFoundByConcept() throws Exception {
         Path file = folder.resolve("obras.ttl");
         Files.writeString(
                 file,
@@ -128,7 +128,7 @@ final class RegistryFeedTest {
     }
 
     @Test
-    void lastListStandsWhileTheRegistryIsGoneAndNewHostsAreSeenWhenItIsBackEmpty() {
+    void lastListSurvivesAnOutageAndNewHostsAppearAfterAnEmptyRestart() {
         registry.register("books", "10.0.0.5:8080");
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             assertThat(address(books)).isEqualTo("10.0.0.5:8080");

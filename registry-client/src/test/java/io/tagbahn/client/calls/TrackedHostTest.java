@@ -30,7 +30,7 @@ final class TrackedHostTest {
     }
 
     @Test
-    void hostThatIsWellAgainIsNotJudgedByWhatItDidBefore() {
+    void recoveredHostIsNotJudgedByItsHistory() {
         call(Outcome.ANSWER, Duration.ofMillis(5));
         assertThat(host.latencyNanos(time.getAsLong())).isEqualTo(5e6);
         for (int i = 0; i < 5; i++) {
@@ -47,7 +47,7 @@ final class TrackedHostTest {
     }
 
     @Test
-    void shareGrowsWhileItStartsSlowly() {
+    void shareGrowsDuringSlowStart() {
         host.beginSlowStart(time.getAsLong());
         assertThat(host.share(time.getAsLong())).isEqualTo(10);
         time.pass(Duration.ofSeconds(5));
@@ -58,7 +58,7 @@ final class TrackedHostTest {
     }
 
     @Test
-    void hostThatIsSilentForLongerThanItsAnswersTakeStallsUntilItSaysSomething() {
+    void unusuallySilentHostIsStalledUntilItResponds() {
         call(Outcome.ANSWER, Duration.ofMillis(20));
         long sentNanos = time.getAsLong();
         long first = host.acquire(sentNanos);
@@ -79,7 +79,7 @@ final class TrackedHostTest {
     }
 
     @Test
-    void callThatSaysNothingCountsForNothing() {
+    void inconclusiveCallIsNotCounted() {
         call(Outcome.NOTHING, Duration.ofSeconds(1));
         assertThat(host.latencyNanos(time.getAsLong())).isZero();
         assertThat(host.takeStats().calls()).isZero();

@@ -12,7 +12,7 @@ final class WatchFailureLogTest {
     private final WatchFailureLog spell = new WatchFailureLog();
 
     @Test
-    void refusalsThatFollowOneAnotherAreOneSpellHoweverLong() {
+    void consecutiveRejectionsFormOneEpisode() {
         assertThat(spell.refused(0)).isTrue();
         for (int i = 1; i <= 10; i++) {
             assertThat(spell.refused(i * (QUIET_NANOS - 1))).isFalse();
@@ -20,14 +20,14 @@ final class WatchFailureLogTest {
     }
 
     @Test
-    void anAnswerEndsASpell() {
+    void responseEndsAnEpisode() {
         spell.refused(0);
         spell.answered();
         assertThat(spell.refused(1)).isTrue();
     }
 
     @Test
-    void silenceEndsASpell() {
+    void silenceEndsAnEpisode() {
         spell.refused(0);
         assertThat(spell.refused(QUIET_NANOS)).isTrue();
     }

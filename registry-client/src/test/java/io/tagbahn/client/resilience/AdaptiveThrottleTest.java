@@ -41,7 +41,7 @@ class AdaptiveThrottleTest {
     }
 
     @Test
-    void whatIsAcceptedIsNeverThrottled() {
+    void acceptedTrafficIsNeverThrottled() {
         assertThat(sentIn(10, 1_000)).isEqualTo(10_000);
         assertThat(sentIn(10, 500)).as("half of it").isGreaterThan(9_500);
     }
@@ -54,14 +54,14 @@ class AdaptiveThrottleTest {
     }
 
     @Test
-    void aServerThatAcceptsNothingIsAskedNowAndThen() {
+    void serverThatAcceptsNothingIsStillProbed() {
         sentIn(120, 0);
         int sent = sentIn(10, 0);
         assertThat(sent).isBetween(1, 100);
     }
 
     @Test
-    void throttlingEndsSoonAfterTheOverloadAlthoughTheLongWindowStillHoldsIt() {
+    void throttlingEndsSoonAfterOverloadDespiteTheLongWindow() {
         sentIn(120, 100);
         sentIn(2, 1_000);
         assertThat(sentIn(1, 1_000)).isGreaterThan(950);
@@ -75,7 +75,7 @@ class AdaptiveThrottleTest {
     }
 
     @Test
-    void theShareThatIsRefusedIsTold() {
+    void reportsTheRejectedShare() {
         assertThat(throttle.refusedShare()).isZero();
         throttle.accepted();
         for (int i = 0; i < 8; i++) {
@@ -89,7 +89,7 @@ class AdaptiveThrottleTest {
     }
 
     @Test
-    void whatIsOutOfRangeIsRefusedWithItsValue() {
+    void valueOutOfRangeIsRejected() {
         SplittableRandom random = new SplittableRandom(1);
         Duration second = Duration.ofSeconds(1);
         assertThatThrownBy(() -> new AdaptiveThrottle(1, second, second, nanos::get, random))

@@ -14,7 +14,7 @@ class BackoffTest {
     private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     @Test
-    void theBoundDoublesUpToTheLongest() {
+    void boundDoublesUpToTheMaximum() {
         assertThat(backoff.bound(0)).isEqualTo(Duration.ofMillis(50));
         assertThat(backoff.bound(1)).isEqualTo(Duration.ofMillis(100));
         assertThat(backoff.bound(4)).isEqualTo(Duration.ofMillis(800));
@@ -23,7 +23,7 @@ class BackoffTest {
     }
 
     @Test
-    void boundsThatAreLongDoNotOverflow() {
+    void largeBoundsDoNotOverflow() {
         Backoff longest = new Backoff(Duration.ofDays(1), Duration.ofDays(10_000));
         assertThat(longest.bound(13)).isEqualTo(Duration.ofDays(8_192));
         assertThat(longest.bound(60)).isEqualTo(Duration.ofDays(10_000));
@@ -41,7 +41,7 @@ class BackoffTest {
     }
 
     @Test
-    void whatIsOutOfRangeIsRefusedWithItsValue() {
+    void valueOutOfRangeIsRejected() {
         assertThatThrownBy(() -> new Backoff(Duration.ZERO, Duration.ofSeconds(1)))
                 .hasMessageContaining("PT0S");
         assertThatThrownBy(() -> new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(1)))

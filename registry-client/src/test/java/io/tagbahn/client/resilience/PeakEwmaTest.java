@@ -13,7 +13,7 @@ class PeakEwmaTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void aSlowAnswerCountsAtOnceAndIsForgottenSlowly() {
+    void slowResponseCountsImmediatelyAndDecaysSlowly() {
         PeakEwma one = new PeakEwma(1e6, 0).with(50_000_000, SECOND, DECAY);
         assertThat(one.averageNanos()).isEqualTo(5e7);
         PeakEwma next = one.with(1_000_000, SECOND + SECOND / 10, DECAY);
@@ -23,7 +23,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    void withoutAnswersItFallsByItsDecay() {
+    void decaysWithoutResponses() {
         PeakEwma one = new PeakEwma(1e7, 0);
         assertThat(one.now(10 * SECOND, DECAY)).isCloseTo(1e7 / Math.E, within(1.0));
         assertThat(one.now(-SECOND, DECAY)).as("before").isEqualTo(1e7);

@@ -33,18 +33,18 @@ class RetryBudgetTest {
     }
 
     @Test
-    void withoutCallsTenASecondOfTheWindowMayBeRepeated() {
+    void baseBudgetIsTenRetriesPerSecondOfTheWindow() {
         assertThat(granted(budget::tryRetry)).isEqualTo(100);
     }
 
     @Test
-    void aFifthOfTheCallsComesBesides() {
+    void callsAddAFifthToTheBudget() {
         called(1_000);
         assertThat(granted(budget::tryRetry)).isEqualTo(300);
     }
 
     @Test
-    void whatIsOlderThanTheWindowCountsNoMore() {
+    void callsOlderThanTheWindowDoNotCount() {
         called(1_000);
         assertThat(granted(budget::tryRetry)).isEqualTo(300);
         passes(Duration.ofSeconds(5));
@@ -57,20 +57,20 @@ class RetryBudgetTest {
     }
 
     @Test
-    void ofRejectedCallsNoMoreThanTheShareIsRepeated() {
+    void retriesOfRejectedCallsAreLimitedToTheShare() {
         called(1_000);
         assertThat(granted(budget::tryRetryWithinShare)).isEqualTo(200);
         assertThat(granted(budget::tryRetry)).isEqualTo(100);
     }
 
     @Test
-    void aClientThatCallsRarelyMayRepeatOneRejectedCall() {
+    void infrequentClientMayRetryOneRejectedCall() {
         called(1);
         assertThat(granted(budget::tryRetryWithinShare)).isEqualTo(1);
     }
 
     @Test
-    void aBudgetWithoutAnythingGrantsNothing() {
+    void emptyBudgetGrantsNothing() {
         RetryBudget none = new RetryBudget(0, 0, Duration.ofSeconds(1), nanos::get);
         none.called();
         assertThat(none.tryRetry()).isFalse();
@@ -78,7 +78,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void aClockThatSeemsToStepBackLosesNothing() {
+    void clockSteppingBackLosesNothing() {
         called(10);
         nanos.addAndGet(-3_000_000_000L);
         called(990);
@@ -86,7 +86,7 @@ class RetryBudgetTest {
     }
 
     @Test
-    void whatIsOutOfRangeIsRefusedWithItsValue() {
+    void valueOutOfRangeIsRejected() {
         assertThatThrownBy(() -> new RetryBudget(1.5, 10, Duration.ofSeconds(1), nanos::get))
                 .hasMessageContaining("1.5");
         assertThatThrownBy(() -> new RetryBudget(0.2, -1, Duration.ofSeconds(1), nanos::get))

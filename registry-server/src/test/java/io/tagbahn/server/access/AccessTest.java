@@ -49,7 +49,7 @@ class AccessTest {
     }
 
     @Test
-    void tokenIsKnownByItsText() {
+    void tokenIsRecognizedByItsText() {
         Token.Created made = made(Optional.empty());
         assertThat(made.text().reveal()).matches("tgb_[a-z2-7]{10}_[a-z2-7]{32}");
         Principal caller = access.caller(Optional.of(made.text().reveal()));
@@ -69,7 +69,7 @@ class AccessTest {
     }
 
     @Test
-    void whatIsNoTokenAtAllIsRefusedWhateverItsLength() {
+    void malformedTokenOfAnyLengthIsRejected() {
         String text = made(Optional.empty()).text().reveal();
         List<String> bad = List.of(
                 "x",
@@ -86,7 +86,7 @@ class AccessTest {
     }
 
     @Test
-    void tokenEndsToTheMillisecond() {
+    void tokenExpiresToTheMillisecond() {
         String text = made(Optional.of(Duration.ofMinutes(1))).text().reveal();
         now = START.plusMillis(59_999);
         assertThat(access.caller(Optional.of(text)).has(Scope.READ)).isTrue();
@@ -95,7 +95,7 @@ class AccessTest {
     }
 
     @Test
-    void revokedTokenHoldsNoMoreAndWhoWaitsIsLookedAtAgain() {
+    void revokedTokenIsInvalidAndWaitersAreRechecked() {
         Token.Created made = made(Optional.empty());
         Principal caller = access.caller(Optional.of(made.text().reveal()));
         access.recheck(caller);
@@ -105,7 +105,7 @@ class AccessTest {
     }
 
     @Test
-    void unknownTokenIsNotJudgedByANodeThatDoesNotKnowAllYet() {
+    void unknownTokenIsNotRejectedBeforeAllTokensAreLoaded() {
         String text = made(Optional.empty()).text().reveal();
         tokens = TokenSet.EMPTY;
         knows = false;
@@ -115,7 +115,7 @@ class AccessTest {
     }
 
     @Test
-    void whoShowsNothingIsNobodyUnlessReadingIsFree() {
+    void missingTokenIsUnauthenticatedUnlessAnonymousReadsAreAllowed() {
         Principal nobody = access.caller(Optional.empty());
         assertRefused(() -> Permissions.READ.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
         assertRefused(() -> Permissions.ANY_TOKEN.check(nobody, Closure::empty), Unauthorized.Reason.NO_TOKEN);
@@ -126,7 +126,7 @@ class AccessTest {
     }
 
     @Test
-    void textOfATokenIsInNothingThatIsWritten() {
+    void tokenSecretAppearsInNoOutput() {
         Token.Created made = made(Optional.empty());
         String text = made.text().reveal();
         String secret = text.substring(15);

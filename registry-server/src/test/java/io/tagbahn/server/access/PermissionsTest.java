@@ -88,13 +88,13 @@ class PermissionsTest {
                 "<http://www.w3.org/2002/07/owl#Thing> a <http://example.org/works#Book>",
                 "<http://example.org/works#Novel> <http://example.org/works#paidFor> \"5\""
             })
-    void tokenForAConceptRegistersWhatLiesUnderIt(String tag) {
+    void conceptTokenRegistersNarrowerConcepts(String tag) {
         register(BOOKS, "svc", tag);
         assertThat(Permissions.mayRead(BOOKS, tag, () -> CLOSURE)).isTrue();
     }
 
     @Test
-    void ownNameGoesWithATagOfTheConceptButNotInItsPlace() {
+    void serviceNameIsAllowedOnlyWithATagOfTheConcept() {
         register(BOOKS, "svc", "svc", NS + "Novel");
         assertThat(Permissions.mayRead(BOOKS, "svc", () -> CLOSURE)).isFalse();
         assertThatThrownBy(() -> register(BOOKS, "svc", "svc")).hasMessageContaining("'svc' without a tag");
@@ -123,13 +123,13 @@ class PermissionsTest {
     }
 
     @Test
-    void serviceNameThatIsAConceptAsWellCountsAsOne() {
+    void serviceNameThatIsAlsoAConceptCountsAsAConcept() {
         register(BOOKS, NS + "Novel");
         assertThatThrownBy(() -> register(BOOKS, NS + "Payment")).isInstanceOf(Unauthorized.class);
     }
 
     @Test
-    void tokenForNamesRegistersTheseAndAnyConcept() {
+    void nameTokenRegistersItsNamesWithAnyConcept() {
         register(SHOP, "till", NS + "Payment", "shop-2");
         register(SHOP, "shop-1");
         for (String name : List.of("tills", "til", "xshop-1", "payments")) {
@@ -139,7 +139,7 @@ class PermissionsTest {
     }
 
     @Test
-    void nameWithAColonIsANameThoughItIsWrittenLikeAnIri() {
+    void nameWithAColonIsANameEvenIfItLooksLikeAnIri() {
         register(SHOP, "shop-1:v1", "shop-2:v1", "urn:isbn:1");
         assertThatThrownBy(() -> register(SHOP, "till", "payments:v1")).isInstanceOf(Unauthorized.class);
         Permissions.readTags("serviceTags", List.of("shop-1:v1")).check(SHOP, () -> CLOSURE);
@@ -148,7 +148,7 @@ class PermissionsTest {
     }
 
     @Test
-    void idThatAnotherServiceGetsByItselfIsNotTaken() {
+    void defaultIdOfAnotherServiceCannotBeTaken() {
         Instance till = Instance.of(new ServiceName("till"), HostPort.parse("10.0.0.1:80"));
         for (String id : List.of("shop-1/10.0.0.1:80", "payments/1", "10.0.0.1:80", "http://10.0.0.1:80")) {
             Permissions.register(till.withId(new InstanceId(id)), List.of()).check(SHOP, () -> CLOSURE);
@@ -158,7 +158,7 @@ class PermissionsTest {
     }
 
     @Test
-    void prefixOfStatementsAdvertisesNoConceptThatItDoesNotSpell() {
+    void statementPrefixGrantsNoConceptThatItDoesNotName() {
         String typed = "<http://typed/x> <" + Statement.RDF_TYPE.value() + "> <" + NS;
         Principal shop = limited(new TokenLimits(List.of(), List.of(), List.of("<http://shop/", typed), List.of()));
         register(shop, "svc", "<http://shop/x> <http://p/q> <" + NS + "Payment>", typed + "Book>");
@@ -169,7 +169,7 @@ class PermissionsTest {
     }
 
     @Test
-    void limitsOfNamesAndOfTagsHoldTogether() {
+    void nameAndTagLimitsBothApply() {
         Principal both = limited(
                 new TokenLimits(List.of("books"), List.of(), List.of("http://other/"), List.of(new Iri(NS + "Book"))));
         register(both, "books", NS + "Novel", "http://other/x", "<http://other/y> <http://p/q> <http://z/>");
@@ -181,7 +181,7 @@ class PermissionsTest {
     }
 
     @Test
-    void limitedTokenReadsWhatItsLimitsNameAndNothingElse() {
+    void limitedTokenReadsOnlyWithinItsLimits() {
         Permissions.readName("till").check(SHOP, () -> CLOSURE);
         Permissions.readTags("serviceTags", List.of("shop-9", "till")).check(SHOP, () -> CLOSURE);
         Permissions.readTags("serviceTags", List.of(NS + "Novel")).check(BOOKS, () -> CLOSURE);
@@ -206,7 +206,7 @@ class PermissionsTest {
     }
 
     @Test
-    void whatAnotherServiceRegisteredIsNotTouched() {
+    void registrationOfAnotherServiceCannotBeChanged() {
         Instance stored = Instance.of(new ServiceName("payments"), HostPort.parse("10.0.0.1:80"));
         assertThatThrownBy(() -> Permissions.modify(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class)
@@ -218,14 +218,14 @@ class PermissionsTest {
     }
 
     @Test
-    void tokensAreManagedByWhoeverOperatesWithoutLimits() {
+    void managingTokensRequiresAnUnlimitedOperateToken() {
         assertThatThrownBy(() -> Permissions.MANAGE_TOKENS.check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class);
         Permissions.MANAGE_TOKENS.check(limited(TokenLimits.NONE), () -> CLOSURE);
     }
 
     @Test
-    void tokenThatPutsOntologiesIsNotLimited() {
+    void ontologyTokenCannotBeLimited() {
         assertThatThrownBy(() -> new TokenRequest(
                         Set.of(Scope.ONTOLOGY),
                         new TokenLimits(List.of("x"), List.of(), List.of(), List.of()),

@@ -35,7 +35,7 @@ class TokenSetTest {
     }
 
     @Test
-    void lineOfATokenIsReadBackWhateverItsTextsHold() {
+    void tokenLineRoundTripsWithAnyText() {
         List<Token> tokens = List.of(
                 token(TokenLimits.NONE, Optional.empty(), Optional.empty()),
                 token(TokenLimits.NONE, Optional.of(Duration.ofDays(1)), Optional.of("-")),
@@ -57,7 +57,7 @@ class TokenSetTest {
     }
 
     @Test
-    void damagedLineIsRefusedAndNotRepeated() {
+    void corruptLineIsRejectedAndNotEchoed() {
         String line = TokenLine.of(token(TokenLimits.NONE, Optional.empty(), Optional.empty()));
         for (String bad : List.of(
                 "",
@@ -70,7 +70,7 @@ class TokenSetTest {
     }
 
     @Test
-    void nodesComeToTheSameSetInWhateverOrderTheyHear() {
+    void nodesConvergeInAnyMessageOrder() {
         List<Token> heard = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             Token token = token(TokenLimits.NONE, Optional.empty(), Optional.of("" + i));
@@ -94,14 +94,14 @@ class TokenSetTest {
     }
 
     @Test
-    void revokedTokenIsNotBroughtBackByWhoHasNotHeard() {
+    void staleNodeDoesNotRestoreARevokedToken() {
         Token token = token(TokenLimits.NONE, Optional.empty(), Optional.empty());
         TokenSet set = TokenSet.EMPTY.with(List.of(token.revokedAt(NOW))).with(List.of(token));
         assertThat(set.token(token.id()).orElseThrow().info().revoked()).contains(NOW);
     }
 
     @Test
-    void revokedAndEndedTokensAreForgottenInTheEndAndOthersNever() {
+    void onlyRevokedAndExpiredTokensAreEventuallyForgotten() {
         Token holds = token(TokenLimits.NONE, Optional.empty(), Optional.empty());
         Token revoked =
                 token(TokenLimits.NONE, Optional.empty(), Optional.empty()).revokedAt(NOW);

@@ -33,7 +33,7 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void itGrowsWhileCallsStayAsQuickAsEver() {
+    void growsWhileLatencyIsStable() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, FAST);
         int first = limit.limit();
         load(limit, 5 * MILLI, Duration.ofSeconds(5));
@@ -43,7 +43,7 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void itShrinksWhileCallsTakeMuchLongerThanUsual() {
+    void shrinksWhileLatencyIsFarAboveBaseline() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, FAST);
         load(limit, 5 * MILLI, Duration.ofSeconds(2));
         load(limit, 900 * MILLI, Duration.ofSeconds(20));
@@ -53,14 +53,14 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void slowIsUsualWhereItAlwaysWas() {
+    void consistentlyHighLatencyIsTheBaseline() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, FAST);
         load(limit, 200 * MILLI, Duration.ofSeconds(20));
         assertThat(limit.limit()).isGreaterThan(2_000);
     }
 
     @Test
-    void itDoesNotGrowWhereItIsNotNeeded() {
+    void doesNotGrowWhileUnused() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, FAST);
         int first = limit.limit();
         for (int i = 0; i < 10_000; i++) {
@@ -72,7 +72,7 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void whatMattersLessFindsRoomForAShorterTime() {
+    void lessCriticalCallsAreShedSooner() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(100, FAST);
         while (limit.hasCapacity(Criticality.SHEDDABLE)) {
             limit.begin();
@@ -86,7 +86,7 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void callsThatBearAWaitAreNotTooManyBecauseTheyTakeLongerThanUsual() {
+    void latencyBelowTheToleranceDoesNotShrinkTheLimit() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, Duration.ofMillis(500));
         load(limit, 2 * MILLI, Duration.ofMillis(200));
         int before = limit.limit();
@@ -97,7 +97,7 @@ final class AdaptiveConcurrencyLimitTest {
     }
 
     @Test
-    void noRoomAtAllIsNoLimit() {
+    void zeroLimitIsInvalid() {
         assertThatThrownBy(() -> new AdaptiveConcurrencyLimit(0, FAST)).isInstanceOf(IllegalArgumentException.class);
     }
 }

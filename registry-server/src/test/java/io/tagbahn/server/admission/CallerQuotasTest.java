@@ -53,7 +53,7 @@ final class CallerQuotasTest {
     }
 
     @Test
-    void aCallerGetsItsRateOfTheWholeClusterHoweverItSpreadsItsCalls() {
+    void rateIsClusterWideHoweverCallsAreSpread() {
         nodes(4);
         run(5, true, 5_000, 0, 0, 0);
         assertThat(run(10, true, 5_000, 0, 0, 0)).isBetween(9_500L, 10_500L);
@@ -84,13 +84,13 @@ final class CallerQuotasTest {
     }
 
     @Test
-    void whoKeepsToItIsNeverRefused() {
+    void callerWithinItsQuotaIsNeverRejected() {
         nodes(3);
         assertThat(run(20, true, 700, 100, 100)).isBetween(17_990L, 18_000L);
     }
 
     @Test
-    void whoeverWasQuietMayMakeABurst() {
+    void idleCallerMayBurst() {
         nodes(2);
         run(5, true, 10, 0);
         // Within one second: the burst plus that second's refill.
@@ -98,14 +98,14 @@ final class CallerQuotasTest {
     }
 
     @Test
-    void withoutItsAccountACallerGetsTheNodesPartOfTheRate() {
+    void unreachableAccountFallsBackToTheNodesShareOfTheRate() {
         nodes(4);
         run(5, false, 5_000, 5_000, 0, 0);
         assertThat(run(10, false, 5_000, 5_000, 0, 0)).isBetween(4_800L, 5_200L);
     }
 
     @Test
-    void anAccountGivesNoMoreThanThereIs() {
+    void accountGrantsAtMostItsBalance() {
         assertThat(account.draw("a", 5_000, nowNanos)).isEqualTo(2_000);
         assertThat(account.draw("a", 1, nowNanos)).isZero();
         assertThat(account.draw("a", 5_000, nowNanos + 500 * MILLI)).isEqualTo(500);
@@ -113,7 +113,7 @@ final class CallerQuotasTest {
     }
 
     @Test
-    void callersAndAccountsThatAreForgottenAreThoseThatWereQuietTheLongest() {
+    void longestIdleCallersAndAccountsAreEvicted() {
         nodes(1);
         for (int i = 0; i < CallerQuotas.CALLERS_MAX + 100; i++) {
             nodes.get(0).take("caller-" + i, nowNanos);

@@ -36,7 +36,7 @@ final class LoopAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {1.05, 1.5, 2, 5, 10})
-    void whatIsAnsweredInTimeStaysWhatCanBeAnsweredHoweverMuchMoreComes(double times) {
+    void goodputStaysAtCapacityUnderAnyOverload(double times) {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(SECOND, reads(times));
         loop.forget();
@@ -48,7 +48,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void withoutItNearlyNothingIsAnsweredInTime() {
+    void goodputCollapsesWithoutAdmissionControl() {
         SimulatedLoop loop = loop(AdmissionMode.OBSERVE);
         loop.run(5 * SECOND, reads(2));
         loop.forget();
@@ -59,7 +59,7 @@ final class LoopAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.2, 0.5, 0.8, 0.9})
-    void nothingIsRefusedBelowTheLimit(double times) {
+    void nothingIsShedBelowTheLimit(double times) {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(5 * SECOND, reads(times));
         SimulatedLoop.Tally tally = loop.tally(Criticality.NORMAL);
@@ -67,7 +67,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void leasesAreLastListingsFirst() {
+    void listingsAreShedFirstAndLeasesLast() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         Map<Criticality, Double> mixed = Map.of(
                 Criticality.CRITICAL, 0.2 * CAPACITY,
@@ -82,7 +82,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void noLeaseIsRefusedWhileLoadJumps() {
+    void noLeaseIsShedDuringALoadSpike() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(SECOND, Map.of(Criticality.CRITICAL, 0.1 * CAPACITY, Criticality.NORMAL, 0.5 * CAPACITY));
         loop.run(5 * SECOND, Map.of(Criticality.CRITICAL, 0.1 * CAPACITY, Criticality.NORMAL, 20 * CAPACITY));
@@ -92,7 +92,7 @@ final class LoopAdmissionTest {
 
     /** For example, when many services register at once with a newly started node. */
     @Test
-    void leasesThatComeAtOnceMayWaitLongerThanOthers() {
+    void leaseBurstMayWaitLongerThanOtherCalls() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(SECOND, Map.of(Criticality.CRITICAL, 1.2 * CAPACITY));
         assertThat(share(loop, Criticality.CRITICAL)).isEqualTo(1);
@@ -102,7 +102,7 @@ final class LoopAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {1.5, 3, 10})
-    void ofMoreLeasesThanCanBeKeptAsManyAreKeptAsCanBe(double times) {
+    void leaseOverloadStillServesLeasesAtCapacity(double times) {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         Map<Criticality, Double> leases =
                 Map.of(Criticality.CRITICAL, times * CAPACITY, Criticality.NORMAL, 0.2 * CAPACITY);
@@ -116,7 +116,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void allIsLetInAgainAtOnceWhenTheLoadIsOver() {
+    void sheddingStopsAsSoonAsTheOverloadEnds() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(5 * SECOND, reads(10));
         assertThat(loop.admission().isShedding()).isTrue();
@@ -128,7 +128,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void aPauseOfTheProcessRefusesNothing() {
+    void processPauseShedsNothing() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         for (int i = 0; i < 10; i++) {
             loop.run(SECOND, reads(0.4));
@@ -150,7 +150,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void whatSaysThatItIsSheddableGoesBeforeOthersOfItsKind() {
+    void sheddableCallsAreShedBeforeOthersOfTheirKind() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         assertThat(loop.admission().admitsDowngraded(Criticality.NORMAL, Criticality.SHEDDABLE))
                 .isTrue();
@@ -167,7 +167,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void excessTellsHowManyTimesTooMuchComes() {
+    void excessReportsTheOverloadFactor() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(5 * SECOND, reads(8));
         assertThat(loop.admission().excess()).isBetween(6.0, 11.0);
@@ -179,7 +179,7 @@ final class LoopAdmissionTest {
     }
 
     @Test
-    void fewCallsThatHaveWaitedForSecondsGetNoOthersShed() {
+    void fewLongDelayedCallsDoNotCauseShedding() {
         LoopAdmission admission = new LoopAdmission(terms(AdmissionMode.ENFORCE), () -> 0, new SplittableRandom(SEED));
         for (int call = 0; call < CAPACITY; call++) {
             boolean old = call % 50 == 0;

@@ -45,7 +45,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void whatFollowsAPositionIsToldInItsOrder() {
+    void changesAfterAPositionAreReturnedInOrder() {
         LogPosition begin = log.position();
         log.append(List.of("a", "b"), Kind.ADDED);
         log.append(List.of("a"), Kind.REMOVED);
@@ -60,7 +60,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void nothingIsKeptBeforeSomebodyReadsAndFiveMinutesAfter() {
+    void changesAreRetainedOnlyFromTheFirstReadUntilFiveMinutesAfterTheLast() {
         assertThat(log.append(entries(0, 100), Kind.ADDED)).isFalse();
         assertThat(log.bytes()).isZero();
         LogPosition begin = log.position();
@@ -79,14 +79,14 @@ class ChangeLogTest {
     }
 
     @Test
-    void readerThatMissedNothingGoesOnHoweverLongItWasAway() {
+    void upToDateReaderResumesAfterAnyAbsence() {
         LogPosition end = log.position();
         nowNanos += 10 * ChangeLog.READ_NANOS;
         assertThat(after(end)).contains(List.of());
     }
 
     @Test
-    void atItsMostChangesTheOldestGo() {
+    void countLimitDropsTheOldestChanges() {
         LogPosition begin = log.position();
         log.append(entries(0, CHANGES_MAX), Kind.ADDED);
         assertThat(after(begin)).contains(entries(0, CHANGES_MAX));
@@ -97,7 +97,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void atItsMostBytesTheOldestGo() {
+    void byteLimitDropsTheOldestChanges() {
         LogPosition begin = log.position();
         String large = "x".repeat(8_192);
         for (int i = 0; i < 20; i++) {
@@ -109,7 +109,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void oneReadEndsWhenItIsLong() {
+    void readSizeIsBounded() {
         LogPosition begin = log.position();
         String large = "x".repeat(600);
         log.append(List.of(large, large, large), Kind.ADDED);
@@ -117,14 +117,14 @@ class ChangeLogTest {
     }
 
     @Test
-    void positionsOfOthersAreNotKnown() {
+    void positionsOfOtherLogsAreUnknown() {
         log.append(entries(0, 5), Kind.ADDED);
         assertThat(after(new LogPosition(5, 5))).isEmpty();
         assertThat(after(new LogPosition(4, 6))).isEmpty();
     }
 
     @Test
-    void everyPositionIsWorthWhatFollowedItOrNothing() {
+    void everyPositionGivesAllLaterChangesOrNone() {
         long seed = 99;
         Random random = new Random(seed);
         List<String> all = new ArrayList<>();

@@ -29,7 +29,7 @@ class ChangeLogsTest {
     }
 
     @Test
-    void whoWaitsIsWokenByWhatIsReadAndOnlyThen() {
+    void waiterIsWokenOnlyByChangesThatItReads() {
         CompletableFuture<Boolean> waiting = next();
         changes.touched(List.of("a"));
         assertThat(wakes).as("nobody reads the log").isZero();
@@ -44,7 +44,7 @@ class ChangeLogsTest {
     }
 
     @Test
-    void moreThanTheMostThatWaitAreRefused() {
+    void waitersAboveTheLimitAreRejected() {
         List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
         for (int i = 0; i < ChangeLogs.WAITING_MAX; i++) {
             waiting.add(next());
@@ -56,7 +56,7 @@ class ChangeLogsTest {
     }
 
     @Test
-    void whoWaitsIsToldWhenItIsClosed() {
+    void closeNotifiesWaiters() {
         CompletableFuture<Boolean> waiting = next();
         changes.close();
         assertThatThrownBy(waiting::join).hasCauseInstanceOf(NotReady.class);

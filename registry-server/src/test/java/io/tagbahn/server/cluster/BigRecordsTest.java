@@ -88,7 +88,7 @@ class BigRecordsTest {
     }
 
     @Test
-    void comparisonBringsThemToAllThatLackThem() {
+    void antiEntropyCopiesLargeRecordsToAllReplicas() {
         start(3);
         giveAll(cluster.node("n0"));
         cluster.run(REPAIRED);
@@ -96,7 +96,7 @@ class BigRecordsTest {
     }
 
     @Test
-    void thoseThatBelongElsewhereAreMovedThere() {
+    void misplacedLargeRecordsAreMoved() {
         start(6);
         giveAll(cluster.node("n0"));
         cluster.run(REPAIRED.multipliedBy(2));
@@ -104,7 +104,7 @@ class BigRecordsTest {
     }
 
     @Test
-    void heartbeatsBringThemToHomesThatLackThem() {
+    void heartbeatsRestoreLargeRecordsToTheirHomes() {
         start(3);
         giveAll(cluster.node("n0"));
         List<LeaseRef> leases = new ArrayList<>();
@@ -119,7 +119,7 @@ class BigRecordsTest {
     }
 
     @Test
-    void nodeThatJoinsIsFilledWithThemAndTakesOverFromOneThatLeaves() {
+    void largeRecordsAreTransferredOnJoinAndLeave() {
         start(3);
         giveAll(cluster.node("n0"));
         cluster.run(REPAIRED);

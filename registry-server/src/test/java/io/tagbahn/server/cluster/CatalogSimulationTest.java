@@ -161,7 +161,7 @@ class CatalogSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void copiesAreRightInTheEnd(long seed) {
+    void copiesConverge(long seed) {
         int replicas = 1 + (int) (seed % 3);
         SimulatedCluster cluster = new SimulatedCluster(seed, replicas);
         cluster.startAll(NODES);

@@ -66,7 +66,7 @@ class CompetingReplacementsTest {
     }
 
     @Test
-    void oneOfThemStandsAtAllHomesAndOwnersAndTheOtherNowhere() {
+    void oneReplacementWinsAtAllHomesAndOwners() {
         cluster.startAll(4);
         cluster.run(Duration.ofSeconds(10));
         List<CompletableFuture<WriteResult>> answers = new ArrayList<>();

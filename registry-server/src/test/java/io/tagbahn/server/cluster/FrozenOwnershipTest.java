@@ -82,7 +82,7 @@ class FrozenOwnershipTest {
     }
 
     @Test
-    void ownersAndHashesAreWhatTheyWere() throws IOException {
+    void ownersAndHashesAreUnchanged() throws IOException {
         try (InputStream in = Objects.requireNonNull(FrozenOwnershipTest.class.getResourceAsStream(FROZEN), FROZEN)) {
             List<String> frozen = new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

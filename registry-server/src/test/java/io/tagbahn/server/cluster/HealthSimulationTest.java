@@ -171,7 +171,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void whatFailsIsHandedOutByNobodyUntilItWorksAgain(long seed) {
+    void failingInstanceIsHiddenEverywhereUntilItRecovers(long seed) {
         start(seed);
         dead.addAll(Set.of(1_001, 1_007, 1_033));
         cluster.run(INTERVAL.plus(VERDICT));
@@ -184,7 +184,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void nodeThatReachesNoServiceTakesNoneOut(long seed) {
+    void nodeThatReachesNoServiceMarksNoneUnhealthy(long seed) {
         start(seed);
         cluster.run(Duration.ofSeconds(8));
         cutOff.add(cluster.running().get((int) (seed % NODES)).id);
@@ -197,7 +197,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void nodeThatIsCutOffFromServicesAndNodesTakesNoneOut(long seed) {
+    void fullyIsolatedNodeMarksNoneUnhealthy(long seed) {
         start(seed);
         cluster.run(Duration.ofSeconds(8));
         // The node must check enough instances to trigger the mass-failure guard.
@@ -230,7 +230,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void twoNodesThatReachNoServiceTakeNoneOutInAWaveThatAThirdHomeDenies(long seed) {
+    void massFailureAtTwoNodesIsIgnoredIfAThirdHomeDeniesIt(long seed) {
         start(seed);
         cluster.run(Duration.ofSeconds(8));
         cutOff.add(cluster.running().get(0).id);
@@ -269,7 +269,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void verdictsReachAllThatMayHandTheInstanceOutAlthoughMessagesGetLost(long seed) {
+    void verdictsReachAllOwnersDespiteMessageLoss(long seed) {
         start(seed);
         cluster.loss = 0.05;
         cluster.echoes = 0.05;
@@ -284,7 +284,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void verdictStandsOverRenewalsOfTheSameCheckAndNotOverAnother(long seed) {
+    void verdictSurvivesRenewalsOfTheSameCheckButNotANewCheck(long seed) {
         start(seed);
         dead.add(1_003);
         cluster.run(INTERVAL.plus(VERDICT));
@@ -298,7 +298,7 @@ class HealthSimulationTest {
     }
 
     @Test
-    void failureEndsWhereTheFirstHomeChecksNoMoreWhateverTheOthersDo() {
+    void failureClearsIfTheFirstHomeStopsChecking() {
         start(1);
         dead.add(1_005);
         cluster.run(INTERVAL.multipliedBy(2).plus(VERDICT));

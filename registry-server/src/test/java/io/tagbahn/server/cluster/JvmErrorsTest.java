@@ -38,7 +38,7 @@ class JvmErrorsTest {
     }
 
     @Test
-    void questionThatOverflowsTheStackFails() {
+    void queryThatOverflowsTheStackFails() {
         assertThat(failure(meaning.submit(JvmErrorsTest::overflow))).isInstanceOf(RegistryFault.class);
     }
 
@@ -50,7 +50,7 @@ class JvmErrorsTest {
     }
 
     @Test
-    void timerGoesOnAfterAnError() throws Exception {
+    void schedulerSurvivesAnError() throws Exception {
         try (ThreadScheduler timer = new ThreadScheduler("errors", ThreadScheduler.OnClose.DISCARD)) {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             timer.after(Duration.ZERO, JvmErrorsTest::overflow);

@@ -62,7 +62,7 @@ class LateMessagesTest {
     }
 
     @Test
-    void registrationThatComesAgainAtANewHomeFindsTheTombstoneThere() {
+    void redeliveredRegistrationFindsTheTombstoneAtANewHome() {
         cluster.startAll(4);
         List<Change> late = new ArrayList<>();
         for (int i = 0; i < INSTANCES; i++) {
@@ -109,7 +109,7 @@ class LateMessagesTest {
     }
 
     @Test
-    void nodeThatWasGivenUpWhileItStoodStillComesBackByItselfAndAnswersNothingStale() {
+    void pausedNodeDeclaredDeadRejoinsAndServesNothingStale() {
         cluster.startAll(4);
         for (int i = 0; i < INSTANCES; i++) {
             register("n0", i);

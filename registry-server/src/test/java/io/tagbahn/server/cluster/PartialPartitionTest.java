@@ -65,7 +65,7 @@ class PartialPartitionTest {
     }
 
     @Test
-    void registrationsAndTheirEndReachTheOtherByWayOfTheThird() {
+    void registrationsAndRemovalsPropagateThroughTheThirdNode() {
         for (int i = 0; i < INSTANCES; i++) {
             assertThat(register(i).copiesMade()).isEqualTo(2);
         }
@@ -90,7 +90,7 @@ class PartialPartitionTest {
     }
 
     @Test
-    void nodeThatJoinsWaitsForOneThatItCanNotReachAndGoesOnWithoutItInTheEnd() {
+    void joiningNodeWaitsForAnUnreachableNodeAndThenProceeds() {
         cluster.members.network().heal();
         cluster.members.network().cut(SwimCluster.address(2), SwimCluster.address(3));
         for (int i = 0; i < INSTANCES; i++) {

@@ -36,7 +36,7 @@ class PartitionHealTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void whatEitherHalfWasToldIsFoundEverywhereSoonAfter(long seed) {
+    void writesOfBothHalvesAreFoundEverywhereAfterTheHeal(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 3);
         cluster.repairInterval = SELDOM;
         cluster.startAll(NODES);

@@ -30,18 +30,18 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void nothingIsLostNothingComesBackAndCopiesAgree(long seed) {
+    void nothingIsLostOrResurrectedAndReplicasAgree(long seed) {
         new RandomScenario(seed).live();
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void answersAreRightFromTheFirstMomentOn(long seed) {
+    void responsesAreCorrectFromStartup(long seed) {
         new RandomScenario(seed).beginAtOnce();
     }
 
     @Test
-    void sameSeedTakesTheSameCourse() {
+    void sameSeedGivesTheSameRun() {
         RandomScenario one = new RandomScenario(7);
         RandomScenario other = new RandomScenario(7);
         one.live();

@@ -22,7 +22,7 @@ class StateTransferTest {
     }
 
     @Test
-    void nodeThatLosesSightOfAnotherWhileItIsFilledIsFilledOnceItSeesItAgain() {
+    void transferCompletesOnceALostSourceIsVisibleAgain() {
         cluster.startAll(2);
         cluster.start(2);
         assertThat(cluster.runUntil(

@@ -31,7 +31,7 @@ class TakeoverTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void listsAndAnswersThatCallThemselvesWholeAreWhole(long seed) {
+    void resultsMarkedCompleteAreComplete(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, REPLICAS);
         for (int i = 0; i < NODES; i++) {
             cluster.start(i);

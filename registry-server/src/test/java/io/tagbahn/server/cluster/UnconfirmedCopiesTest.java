@@ -153,13 +153,13 @@ class UnconfirmedCopiesTest {
     }
 
     @Test
-    void oneThatIsFilledAnewHoldsNothingOfWhatHasMovedOn() {
+    void retransferredNodeKeepsNoStaleData() {
         standStillAndChangeAll("n3");
         assertThat(posted(cluster.node("n3"))).isEqualTo(wanted(cluster.node("n3")));
     }
 
     @Test
-    void twoThatStoodStillTogetherDoNotConfirmEachOther() {
+    void twoNodesPausedTogetherDoNotConfirmEachOther() {
         standStillAndChangeAll("n3", "n4");
         for (String id : List.of("n3", "n4")) {
             Map<String, Set<String>> posted = posted(cluster.node(id));
@@ -181,7 +181,7 @@ class UnconfirmedCopiesTest {
     }
 
     @Test
-    void whatIsRegisteredWhileItIsFilledStays() {
+    void registrationDuringStateTransferIsKept() {
         cluster.delayNanosMax = 60 * SimulatedCluster.MILLI;
         cluster.node("n3").process.pause(Duration.ofMillis(600));
         cluster.run(Duration.ofMillis(700));
@@ -198,7 +198,7 @@ class UnconfirmedCopiesTest {
     }
 
     @Test
-    void nodesThatAllStoodStillTogetherFillEachOtherAndAreWholeAgain() {
+    void nodesAllPausedTogetherRecoverFromEachOther() {
         cluster.run(Duration.ofSeconds(5));
         List<SimulatedNode> all = cluster.running();
         all.forEach(node -> node.process.pause(Duration.ofSeconds(3)));
@@ -212,7 +212,7 @@ class UnconfirmedCopiesTest {
     }
 
     @Test
-    void doubtsThatFollowEachOtherDoNotEachCauseAFilling() {
+    void repeatedDeathReportsDoNotEachStartAStateTransfer() {
         cluster.run(Duration.ofSeconds(5));
         int before = cluster.firstPages;
         for (int i = 0; i < 10; i++) {

@@ -124,7 +124,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void readerOfACompleteAnswerIsNotToldOneThatLacksSomethingForAMomentAtAnotherNode() {
+    void watcherOfACompleteResultIsNotSentABrieflyIncompleteOne() {
         SimulatedCluster cluster = started(1, 3);
         String mine = tagOwned(cluster, "n0", true);
         String theirs = tagOwned(cluster, "n0", false);
@@ -145,7 +145,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void nothingKnownIsNoAnswer() {
+    void watchFailsIfTheOwnersAreUnreachable() {
         SimulatedCluster cluster = started(1, 3);
         String theirs = tagOwned(cluster, "n0", false);
         register(cluster, 1, theirs);
@@ -164,7 +164,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void whatCanNeverBeAskedIsToldToThoseWhoHoldAnAnswer() {
+    void permanentQueryFailureReachesExistingWatchers() {
         SimulatedCluster cluster = started(1, 1);
         WatchTarget target =
                 new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse("http://example.org/#c")), Optional.empty());
@@ -185,7 +185,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void changeThatTheNearestOwnerHearsOfLateIsNotMissed() {
+    void changeThatReachesTheNearestOwnerLateIsNotMissed() {
         SimulatedCluster cluster = started(2, 5);
         ClusterView view = cluster.node("n0").cluster.view();
         Set<String> followed = view.listableRings().get(0).cover(Set.of()).nodes();
@@ -211,7 +211,7 @@ class WatchSimulationTest {
     /** A watch that starts after a registration must not reuse an earlier or in-flight query's result. */
     @ParameterizedTest(name = "another one has asked {0} ms before")
     @ValueSource(longs = {0, 1, 2, 5, 1_000})
-    void whoBeginsFindsWhatWasRegisteredJustBefore(long before) {
+    void newWatchSeesAPrecedingRegistration(long before) {
         SimulatedCluster cluster = started(1, 3);
         WatchHub hub = hub(cluster, cluster.node("n0"));
         for (String owned : List.of(tagOwned(cluster, "n0", true), tagOwned(cluster, "n0", false))) {
@@ -242,7 +242,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void questionsTakeNoMoreThanTheirBytesAndMakeRoomOnceNobodyWaits() {
+    void subscriptionBytesAreBoundedAndFreedWithoutWaiters() {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 20_000, 1_000, 1_000, 100_000));
         List<CompletableFuture<WatchHub.Update>> all = new ArrayList<>();
@@ -260,7 +260,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void answerForWhichThereIsNoRoomIsToldToAllTheSame() {
+    void resultTooLargeToCacheIsStillDelivered() {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 2_000, 1_000, 1_000, 100_000));
         WatchTarget target = new WatchTarget.Entries(List.of(Tag.parse(tag(1)).spelling()));
@@ -282,7 +282,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void whoComesWhenTheNodeStopsIsToldSo() {
+    void watchStartedDuringShutdownIsRejected() {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"));
         WatchTarget target = new WatchTarget.Entries(List.of(tag(1)));
@@ -322,7 +322,7 @@ class WatchSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
-    void readersKnowInTheEndWhatThereIs(long seed) {
+    void watchersConverge(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 2);
         cluster.startAll(4);
         cluster.run(Duration.ofSeconds(20));
@@ -360,7 +360,7 @@ class WatchSimulationTest {
     }
 
     @Test
-    void whoBeginsWhileItsQuestionIsBeingAskedFindsWhatWasRegisteredJustBefore() {
+    void watchJoiningAnInFlightQuerySeesAPrecedingRegistration() {
         SimulatedCluster cluster = started(1, 3);
         String mine = tagOwned(cluster, "n0", true);
         WatchTarget target = new WatchTarget.Entries(List.of(mine, tagOwned(cluster, "n0", false)));

@@ -122,7 +122,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void instanceFailsOnceItHasFailedOftenEnoughInARowAndAnotherHomeAgrees() {
+    void instanceFailsAfterConsecutiveFailuresAndConfirmation() {
         Instance instance = watch(1, 2, 3).get(0);
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
@@ -137,7 +137,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void whatAnotherHomeReachesIsNotTakenOutAndAskedForAgain() {
+    void instanceThatAnotherHomeReachesStaysHealthyAndIsConfirmedAgain() {
         watch(1, 1, 1);
         List<HealthEffect> asked = round(FAILED);
         assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.PASSED))).isEmpty();
@@ -146,7 +146,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void answerThatComesAfterTheInstanceWorkedAgainIsNotHeeded() {
+    void confirmationAfterRecoveryIsIgnored() {
         watch(1, 1, 1);
         List<HealthEffect> asked = round(FAILED);
         round(ProbeResult.PASSED);
@@ -154,7 +154,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void failingInstanceWorksOnceItHasPassedOftenEnoughInARow() {
+    void failingInstanceRecoversAfterConsecutivePasses() {
         Instance instance = watch(1, 2, 1).get(0);
         keep(answer(round(FAILED).get(0), List.of(CheckResponse.Outcome.FAILED)).get(0), 5);
         assertThat(checks.stats().failing()).isEqualTo(1);
@@ -170,7 +170,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void ownWordIsEnoughAfterAnIntervalWhereNobodyElseCanSay() {
+    void localResultSufficesAfterAnIntervalWithoutConfirmation() {
         watch(1, 1, 1);
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
@@ -184,7 +184,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void waveThatNobodyElseSeesIsThisNodesOwnFault() {
+    void unconfirmedMassFailureIsTreatedAsALocalFault() {
         watch(8, 1, 2);
         round(ProbeResult.PASSED);
         round(FAILED);
@@ -210,7 +210,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void fewFailuresAreNoWave() {
+    void fewFailuresAreNotAMassFailure() {
         watch(4, 1, 2);
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).hasSize(4).allSatisfy(ask -> {
@@ -220,7 +220,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void instancesThatWereTakenOutLatelyCountForTheWave() {
+    void recentlyFailedInstancesCountTowardsAMassFailure() {
         watch(8, 1, 1);
         List<HealthEffect> asked = round(FAILED);
         for (int i = 0; i < 4; i++) {
@@ -231,7 +231,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void instancesThatWereNotCheckedYetDoNotEndAWave() {
+    void uncheckedInstancesDoNotEndAMassFailure() {
         add(8, 1);
         assertThat(runAlone(10, instance -> FAILED)).isEmpty();
         add(30, 10);
@@ -239,7 +239,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void whatPassedBeforeTheFailuresBeganDoesNotHideAWave() {
+    void earlierPassesDoNotHideAMassFailure() {
         add(20, 1);
         add(100, 60);
         runAlone(70, instance -> ProbeResult.PASSED);
@@ -247,7 +247,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void checksThatCannotBeMadeDoNotHideAWave() {
+    void skippedChecksDoNotHideAMassFailure() {
         List<Instance> reached = add(6, 1);
         List<Instance> barred = add(10, 1);
         add(10, 1);
@@ -258,14 +258,14 @@ class HealthChecksTest {
     }
 
     @Test
-    void failuresAmongMoreThatPassAreNoWave() {
+    void failuresAmongMorePassesAreNotAMassFailure() {
         List<Instance> broken = add(10, 10);
         add(30, 10);
         assertThat(runAlone(35, failing(broken))).hasSameElementsAs(broken);
     }
 
     @Test
-    void waveHoldsForAMinuteWhereOtherChecksPass() {
+    void massFailureGuardLastsAMinuteIfOtherChecksPass() {
         List<Instance> broken = add(20, 1);
         List<Instance> working = add(5, 1);
         assertThat(runAlone(59, failing(broken))).isEmpty();
@@ -276,7 +276,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void checkThatWasUnderWayWhenTheNetworkCameBackTakesNothingOut() {
+    void checkInFlightDuringNetworkRecoveryFailsNoInstance() {
         Instance slowest = add(1, 10).get(0);
         add(8, 1);
         runAlone(100, instance -> FAILED);
@@ -296,7 +296,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void verdictOfTheNodeBeforeIsTakenOver() {
+    void previousCheckersVerdictIsAdopted() {
         Instance instance = instance(1, 1);
         checks.watch(List.of(new HealthChecks.Subject(instance, new HealthVerdict(true, "no", 9))), now);
         assertThat(checks.stats().failing()).isEqualTo(1);
@@ -319,7 +319,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void neverMoreAreBegunThanMayBe() {
+    void concurrentChecksAreBounded() {
         checks = checks(new HealthLimits(50, 10, 15));
         watch(60, 1, 1);
         assertThat(checks.stats().watched()).isEqualTo(50);
@@ -336,7 +336,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void instancesThatNeverAnswerLeaveHalfOfTheChecksUnderWayToOthers() {
+    void unresponsiveInstancesUseAtMostHalfOfTheCheckSlots() {
         checks = checks(new HealthLimits(100, 100, 10));
         List<Instance> working = add(5, 1);
         runAlone(2, instance -> ProbeResult.PASSED);
@@ -365,7 +365,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void instanceThatIsGoneIsCheckedNoMoreAndWhatComesLateIsNotHeeded() {
+    void removedInstanceIsNotCheckedAndLateResultsAreIgnored() {
         watch(1, 1, 1);
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
@@ -387,7 +387,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void answerOfAnotherHomeThatOutlastsAnIntervalCounts() {
+    void confirmationThatOutlastsAnIntervalCounts() {
         Instance instance = watch(1, 1, 1).get(0);
         HealthEffect ask = round(FAILED).get(0);
         assertThat(round(FAILED)).isEmpty();
@@ -397,7 +397,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void failuresOfThoseThatFindNoPlaceEndSomeAtATimeAndNoneLosesItsPlace() {
+    void failuresOfUnscheduledInstancesClearInBatchesWithoutEviction() {
         checks = checks(new HealthLimits(1, 10, 1));
         HealthVerdict failing = new HealthVerdict(true, "no", 9);
         HealthChecks.Subject first = new HealthChecks.Subject(instance(1, 1), failing);

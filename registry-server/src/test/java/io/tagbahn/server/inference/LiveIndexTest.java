@@ -44,7 +44,7 @@ class LiveIndexTest {
     }
 
     @Test
-    void whatCouldNotBeWorkedInIsWorkedInLater() {
+    void failedUpdateIsAppliedLater() {
         index.added(List.of(NS + "a", NS + "b"));
         failing = true;
         assertThatThrownBy(index::current).isInstanceOf(OutOfMemoryError.class);
@@ -55,7 +55,7 @@ class LiveIndexTest {
     }
 
     @Test
-    void whatWentAndCameBackIsNotReadAgain() {
+    void removedAndReaddedTagIsNotParsedAgain() {
         index.added(List.of(NS + "a", NS + "b"));
         assertThat(index.current().size()).isEqualTo(2);
         index.removed(List.of(NS + "a", NS + "b", "a name"));
@@ -65,7 +65,7 @@ class LiveIndexTest {
     }
 
     @Test
-    void closureThatCouldNotBeTakenInLeavesTheOneBefore() {
+    void failedClosureUpdateKeepsThePreviousClosure() {
         index.added(List.of(NS + "a"));
         failing = true;
         assertThatThrownBy(() -> index.compile(closure())).isInstanceOf(OutOfMemoryError.class);
@@ -78,7 +78,7 @@ class LiveIndexTest {
     }
 
     @Test
-    void changesKeepTheirOrderWhereTheJournalRunsOver() {
+    void changesKeepTheirOrderWhenTheJournalOverflows() {
         index.added(IntStream.rangeClosed(0, LiveIndex.JOURNAL_MAX)
                 .mapToObj(i -> NS + i)
                 .toList());
@@ -90,7 +90,7 @@ class LiveIndexTest {
     }
 
     @Test
-    void indexHoldsTheVeryTextsOfTheStore() {
+    void indexSharesStringsWithTheStore() {
         String entry = "<urn:a> <urn:b> \"c> <d\"@en";
         index.added(List.of(entry));
 

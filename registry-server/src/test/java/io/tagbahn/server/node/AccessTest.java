@@ -160,7 +160,7 @@ class AccessTest {
     // ------------------------------------------------------------ without a token
 
     @Test
-    void everyMethodIsAskedForInTheseTests() {
+    void everyMethodIsCoveredByTheseTests() {
         TreeSet<String> methods = new TreeSet<>();
         for (Method method : Discovery.Iface.class.getDeclaredMethods()) {
             methods.add(method.getName());
@@ -213,7 +213,7 @@ class AccessTest {
     }
 
     @Test
-    void readingMayBeFreeWhereChangesAreNot() {
+    void anonymousReadsDoNotAllowWrites() {
         Node node = nodes().start("a", "127.0.0.1:0", Map.of("access.mode", "tokens", "access.anonymous", "read"));
         AccessCaller nobody = caller(node, null);
         assertThat(nobody.names()).isEmpty();
@@ -222,7 +222,7 @@ class AccessTest {
     }
 
     @Test
-    void nodeOnTheLoopbackNeedsNoTokenUnlessItIsSaid() {
+    void loopbackNodeNeedsNoTokenByDefault() {
         Node node = nodes().start("a", "127.0.0.1:0", Map.of());
         AccessCaller nobody = caller(node, null);
         nobody.register("a", "svc");
@@ -230,7 +230,7 @@ class AccessTest {
     }
 
     @Test
-    void nodeDoesNotListenToOthersByAccident() {
+    void nonLoopbackThriftRequiresExplicitConfiguration() {
         Map<String, String> settings = Map.of(
                 "node.listen", "0.0.0.0:0",
                 "node.advertise", "127.0.0.1:1",
@@ -250,7 +250,7 @@ class AccessTest {
     }
 
     @Test
-    void nodeDoesNotAnswerHttpToOthersByAccident() {
+    void nonLoopbackHttpRequiresExplicitConfiguration() {
         Map<String, String> settings = Map.of(
                 "node.listen", "127.0.0.1:0",
                 "http.listen", "0.0.0.0:0",
@@ -299,7 +299,7 @@ class AccessTest {
     }
 
     @Test
-    void nobodyHandsOnWhatHeDoesNotHave() {
+    void tokenCannotGrantMoreThanItHas() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         AccessCaller half =
@@ -348,7 +348,7 @@ class AccessTest {
     }
 
     @Test
-    void tokenForAConceptHasNoHoldOnServicesWithoutTags() {
+    void conceptTokenCannotChangeServicesWithoutTags() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         TokenQuery query = new TokenQuery(List.of(Scope.REGISTER, Scope.OPERATE))
@@ -379,7 +379,7 @@ class AccessTest {
     }
 
     @Test
-    void idOfAnotherServiceIsNeitherTakenOverNorTakenOut() {
+    void instanceOfAnotherServiceCannotBeReplacedOrRemoved() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         LeaseGrant payments = operator.register("x", "payments", "http://t/1");
@@ -405,7 +405,7 @@ class AccessTest {
     }
 
     @Test
-    void whoMayTouchSomeInstancesOnlyKeepsNoOtherFromRegisteringLater() {
+    void limitedTokenCannotBlockLaterRegistrationsOfOthers() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         AccessCaller shop = caller(node, tokenFor(operator, "shop").getToken());
@@ -428,7 +428,7 @@ class AccessTest {
     }
 
     @Test
-    void wordOnAnInstanceThatIsGoneIsNotChangedByALimitedToken() {
+    void limitedTokenCannotChangeTheOverrideOfAnAbsentInstance() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         operator.register("x", "payments");
@@ -440,7 +440,7 @@ class AccessTest {
     }
 
     @Test
-    void portForNodesIsNoWayRoundTokensOnTheLoopback() {
+    void peerPortDoesNotBypassTokensOnLoopback() {
         Node alone = nodes().start("a", "127.0.0.1:0", Map.of("access.mode", "tokens"));
         assertThatThrownBy(() -> node("b", alone.advertised().toString()))
                 .isInstanceOf(InvalidConfig.class)
@@ -454,7 +454,7 @@ class AccessTest {
     // ------------------------------------------------------------ token lifecycle
 
     @Test
-    void endedAndRevokedTokensHoldNoMore() {
+    void expiredAndRevokedTokensAreRejected() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         AccessCaller brief = caller(
@@ -473,7 +473,7 @@ class AccessTest {
     }
 
     @Test
-    void waitOfARevokedTokenEndsWithARefusal() {
+    void revocationEndsALongPollWithARejection() {
         Node node = node("a");
         AccessCaller operator = operator(node);
         NewToken made = operator.create(Scope.READ);
@@ -487,7 +487,7 @@ class AccessTest {
     }
 
     @Test
-    void tokensHoldAtAllNodesAndSurviveTheirs() {
+    void tokensAreValidOnAllNodesAndSurviveRestarts() {
         Node a = node("a");
         AccessCaller operator = operator(a);
         Node b = node("b", nodes().address("a"));
@@ -528,7 +528,7 @@ class AccessTest {
     }
 
     @Test
-    void noFileHoldsTheTextOfAToken() throws IOException {
+    void noFileContainsATokenSecret() throws IOException {
         Node node = node("a");
         String first = bootstrap("a");
         AccessCaller operator = caller(node, first);
@@ -545,7 +545,7 @@ class AccessTest {
     }
 
     @Test
-    void messageThatLacksAFieldIsAnsweredWithoutTheTokenInIt() {
+    void missingFieldErrorDoesNotEchoTheToken() {
         Node node = node("a");
         AccessCaller caller = caller(node, "tgb_aaaaaaaaaa_" + "b".repeat(32));
         // A query for another method, so that the instance field is missing.

@@ -71,7 +71,7 @@ class AuditTest {
     }
 
     @Test
-    void whatOperatorsDoIsWrittenDownWhetherItWasDoneOrNot() throws IOException {
+    void operatorActionsAreLoggedWhetherOrNotTheySucceed() throws IOException {
         try (Node node = Node.start(
                         NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())));
                 TestingCaller caller = new TestingCaller(node.address())) {
@@ -117,7 +117,7 @@ class AuditTest {
     }
 
     @Test
-    void firstTokenIsWrittenDownAndSoIsWhatItDeregisters() throws IOException {
+    void bootstrapTokenAndItsDeregistrationsAreLogged() throws IOException {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try (Node node = wantingTokens(first);
                 AccessCaller operator = new AccessCaller(node, first.text().reveal())) {
@@ -136,7 +136,7 @@ class AuditTest {
     }
 
     @Test
-    void strangersWriteToAFileOfTheirOwnAndATokenThatRevokesItselfIsNamed() throws IOException {
+    void unauthenticatedCallsHaveTheirOwnFileAndSelfRevocationNamesTheToken() throws IOException {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         try (Node node = wantingTokens(first);
                 AccessCaller stranger = new AccessCaller(node, null);
@@ -167,7 +167,7 @@ class AuditTest {
     }
 
     @Test
-    void ofAFloodOfDenialsFewAreWrittenAndTheOthersCounted() {
+    void denialFloodIsRateLimitedAndCounted() {
         List<AuditEntry> allowed = new ArrayList<>();
         List<AuditEntry> denied = new ArrayList<>();
         AtomicLong nanos = new AtomicLong();
@@ -186,7 +186,7 @@ class AuditTest {
     }
 
     @Test
-    void fullFilesArePutAsideAndTheOldestForgotten() throws IOException {
+    void fullFilesAreRotatedAndTheOldestDeleted() throws IOException {
         Path file = folder.resolve("audit.log");
         try (AuditFile audit = new AuditFile(file, 200, 2)) {
             for (int i = 0; i < 10; i++) {
@@ -202,7 +202,7 @@ class AuditTest {
     }
 
     @Test
-    void whatCallersSendStaysOneLineOfJson() {
+    void callerInputStaysOneJsonLine() {
         String hostile = "\"}\n{\"who\":\"root\"}\u0000\u2028\uD800\\" + "x".repeat(5_000);
 
         String line = entry(hostile).toJson();

@@ -240,7 +240,7 @@ class ClusterFaultsTest {
 
     /** All nodes stop together and restart empty while the services keep running. */
     @Test
-    void heartbeatsBringEverythingBackAfterAllNodesCameBackEmpty() {
+    void heartbeatsRestoreEverythingAfterAllNodesRestartEmpty() {
         start(2, Map.of(), "a", "b", "c");
         Map<String, LeaseGrant> grants = registerAll();
         List.of("a", "b", "c").forEach(cluster::kill);

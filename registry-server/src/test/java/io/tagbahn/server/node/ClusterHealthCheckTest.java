@@ -101,7 +101,7 @@ class ClusterHealthCheckTest {
     }
 
     @Test
-    void whatFailsIsHandedOutByNoNodeAndListedWithTheReasonUntilItWorksAgain() throws IOException {
+    void failingInstanceIsHiddenAndListedWithAReasonUntilItRecovers() throws IOException {
         cluster.start("a", "b", "c");
         TestingCaller caller = cluster.at("a");
         caller.register(webInstance());
@@ -161,7 +161,7 @@ class ClusterHealthCheckTest {
     }
 
     @Test
-    void nodeByItselfChecksAndAnotherCheckBeginsAnew() {
+    void singleNodeRunsChecksAndANewCheckResetsTheState() {
         cluster.start("a");
         webStatus.set(500);
         cluster.at("a").register(webInstance());
@@ -178,7 +178,7 @@ class ClusterHealthCheckTest {
     }
 
     @Test
-    void checkOverHttpIsTheSameAndWhatIsWrongWithItIsTold() throws IOException {
+    void checkRegisteredOverHttpWorksAndIsValidated() throws IOException {
         cluster.start("a");
         TestingWeb http = new TestingWeb(cluster.node("a").httpAddress().orElseThrow());
         String body = "{\"service\":\"s\",\"host\":\"127.0.0.1\",\"port\":"
@@ -225,7 +225,7 @@ class ClusterHealthCheckTest {
     }
 
     @Test
-    void addressThatMayNotBeCheckedIsLeftToItsHeartbeats() {
+    void deniedAddressReliesOnHeartbeatsOnly() {
         cluster.start("a");
         Instance metadata = TestingCaller.instance("m", "s", "169.254.169.254", 80)
                 .setCheck(every500(CheckKind.HTTP).setDown(1));

@@ -146,7 +146,7 @@ class ClusterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void whatIsRegisteredIsFoundThroughEveryNodeAtOnce(int replicas) {
+    void registrationIsImmediatelyVisibleOnEveryNode(int replicas) {
         start(replicas, "a", "b", "c", "d", "e");
 
         for (int i = 0; i < INSTANCES; i++) {
@@ -179,7 +179,7 @@ class ClusterTest {
     }
 
     @Test
-    void nodeThatJoinsIsReadOnlyOnceItIsFilled() {
+    void joiningNodeIsReadOnlyAfterStateTransfer() {
         start(1, "a", "b");
         registerAll();
 
@@ -238,7 +238,7 @@ class ClusterTest {
     }
 
     @Test
-    void generationThatIsRegisteredIsRefusedByEveryNodeAlsoWithTheSameData() {
+    void everyNodeRejectsAReusedGenerationEvenWithTheSameData() {
         start(2, "a", "b", "c", "d", "e");
         LeaseGrant grant = register("a", 0);
         var instance = instance("i0", "service0", "10.0.0.1", 80);
@@ -258,7 +258,7 @@ class ClusterTest {
     }
 
     @Test
-    void partsOfOneGenerationUniteWhateverNodesTheyArriveAt() {
+    void partsOfOneGenerationMergeAcrossNodes() {
         start(2, "a", "b", "c", "d", "e");
         var instance = instance("i", "s", "10.0.0.1", 80);
         long generation = cluster.at("a").register(instance, "t0").getGeneration();
@@ -299,7 +299,7 @@ class ClusterTest {
     }
 
     @Test
-    void tagsAreAddedAndTakenAwayThroughAnyNode() {
+    void tagsAreAddedAndRemovedThroughAnyNode() {
         start(2, "a", "b", "c", "d", "e");
         var instance = instance("i", "s", "10.0.0.1", 80);
         cluster.at("a").register(instance, "one", "two");
@@ -317,7 +317,7 @@ class ClusterTest {
     }
 
     @Test
-    void operatorsWordHoldsEverywhere() {
+    void statusOverrideAppliesOnEveryNode() {
         start(2, "a", "b", "c", "d");
         registerAll();
 
@@ -334,7 +334,7 @@ class ClusterTest {
     }
 
     @Test
-    void leaseThatEndsIsGoneFromEveryNode() {
+    void expiredLeaseIsGoneFromEveryNode() {
         start(2, "a", "b", "c", "d");
         registerAll();
         cluster.at("b")
@@ -367,7 +367,7 @@ class ClusterTest {
     }
 
     @Test
-    void heartbeatsAreTakenByAnyNodeWhileHomesAreDown() {
+    void anyNodeAcceptsHeartbeatsWhileHomesAreDown() {
         start(2, "a", "b", "c", "d", "e");
         Map<String, LeaseGrant> grants = registerAll();
         cluster.silence("c");
@@ -381,7 +381,7 @@ class ClusterTest {
     }
 
     @Test
-    void clusterWithoutReachableOwnersSaysSoInsteadOfNothingFound() {
+    void unreachableOwnersGiveAnErrorInsteadOfAnEmptyResult() {
         start(1, "a", "b", "c", "d", "e");
         registerAll();
         List.of("b", "c", "d", "e").forEach(cluster::silence);
@@ -396,7 +396,7 @@ class ClusterTest {
 
     /** One member accepts connections but never responds. */
     @Test
-    void memberThatNeverAnswersSlowsNobodyDownOnceItIsNoticed() throws IOException {
+    void unresponsiveMemberSlowsNothingOnceDetected() throws IOException {
         cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "500ms"));
         cluster.start("a", "b", "c");
         try (ServerSocket stuck = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

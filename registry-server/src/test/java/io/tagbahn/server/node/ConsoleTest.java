@@ -76,7 +76,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void everyFileIsServedAsWhatItIsAndNothingElseMayRun() {
+    void filesAreServedWithTheirTypeAndAStrictContentPolicy() {
         for (String name : files()) {
             Answer answer = web.get("/ui/" + name);
 
@@ -95,7 +95,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void theListNamesAllFilesThereAreAndTheyAreSmall() throws IOException {
+    void listNamesEveryFileAndFilesAreSmall() throws IOException {
         Path source = Path.of("src/main/resources/ui");
         List<String> there = new ArrayList<>();
         long bytes = 0;
@@ -129,7 +129,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void whatAFileTakesFromAnotherIsThere() {
+    void referencesBetweenFilesResolve() {
         for (String name : scripts()) {
             assertThat(found("from '\\./([^']+)'", resource("/ui/" + name)))
                     .as(name)

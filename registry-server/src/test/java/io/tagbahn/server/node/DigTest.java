@@ -52,7 +52,7 @@ class DigTest {
     }
 
     @Test
-    void digFindsServicesAndConceptsAndIsToldWhatIsNotThere() throws IOException, InterruptedException {
+    void digResolvesServicesConceptsAndUnknownNames() throws IOException, InterruptedException {
         at.caller().putOntology("urn:works", AccessTest.ONTOLOGY);
         at.caller().register(instance("i1", "books", "10.0.0.1", 8_080), NS + "Novel");
 
@@ -65,7 +65,7 @@ class DigTest {
     }
 
     @Test
-    void digGetsOverTcpWhatIsTooLongForADatagram() throws IOException, InterruptedException {
+    void digFallsBackToTcpForLargeResponses() throws IOException, InterruptedException {
         for (int i = 1; i <= 20; i++) {
             at.caller().register(instance("i" + i, "books", "10.0.0." + i, 80));
         }

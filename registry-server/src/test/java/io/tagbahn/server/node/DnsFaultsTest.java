@@ -49,7 +49,7 @@ class DnsFaultsTest {
 
     /** Some resolvers randomize the letter case of queries. */
     @Test
-    void caseMakesNoDifferenceAndComesBackAsItWas() {
+    void letterCaseIsIgnoredAndEchoed() {
         long seed = 3;
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, String> addresses =
@@ -112,7 +112,7 @@ class DnsFaultsTest {
 
     /** There are more instances than fit into a datagram. */
     @Test
-    void whatDoesNotFitIsLeftOutFairlyAndSaidToBe() {
+    void truncationIsFairAndFlagged() {
         List<String> names = List.of("s", "a-service-with-a-rather-long-name", longest());
         int registered = 0;
         for (int instances : List.of(1, 2, 3, 5, 8, 10, 11, 12, 13, 21, 26, 27, 34, 55, 90, 100, 144, 300)) {
@@ -163,7 +163,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    void eachInstanceIsAmongThoseThatFitAtTimes() {
+    void everyInstanceAppearsInSomeTruncatedResponse() {
         for (int i = 0; i < 40; i++) {
             at.caller().register(numbered("s", i));
         }
@@ -179,7 +179,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    void evenConnectionsTakeNoMoreThanAMessageCanHold() {
+    void tcpResponsesRespectTheMessageLimit() {
         String label = "h".repeat(60);
         for (int i = 0; i < 300; i++) {
             String host = label + "." + label + "." + label + ".host-" + i + ".example";
@@ -196,7 +196,7 @@ class DnsFaultsTest {
 
     /** Resolvers would cache NXDOMAIN. */
     @Test
-    void serviceThatIsMoreThanTheNodeSendsIsNotSaidToBeUnknown() {
+    void oversizedServiceIsNotReportedAsUnknown() {
         at.restart(Map.of("rpc.frame-bytes", "65536"));
         for (int i = 0; i < 30; i++) {
             at.caller()
@@ -211,7 +211,7 @@ class DnsFaultsTest {
 
     /** Covers resolvers that query IPv6 first, and names that are not registered yet. */
     @Test
-    void nothingOfATypeIsNotAnUnknownName() {
+    void missingRecordTypeIsNotAnUnknownName() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
 
         for (int type : List.of(Type.AAAA, Type.TXT, Type.MX)) {
@@ -242,7 +242,7 @@ class DnsFaultsTest {
 
     /** Uses a stub resolver with a negative cache. */
     @Test
-    void newServiceShowsOnceTheMemoryOfItsAbsenceIsOver() throws Exception {
+    void newServiceAppearsAfterTheNegativeCacheExpires() throws Exception {
         awaitNames();
         InetSocketAddress address = at.node().dnsAddress().orElseThrow();
         SimpleResolver resolver = new SimpleResolver(address);
@@ -268,7 +268,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    void namesInOtherScriptsAreAskedForAsTheyAreRegistered() {
+    void nonLatinNamesAreQueriedAsRegistered() {
         at.caller().register(instance("i1", "b\u00FCcher", "10.0.0.1", 80));
         byte[] label = "b\u00FCcher".getBytes(StandardCharsets.UTF_8);
         StringBuilder escaped = new StringBuilder();
@@ -283,7 +283,7 @@ class DnsFaultsTest {
     // ------------------------------------------------------------ overload
 
     @Test
-    void whoeverHasUsedUpItsQuotaIsToldSoAndCounted() {
+    void exhaustedQuotaIsReportedAndCounted() {
         at.restart(Map.of("quota.calls-per-second", "1", "quota.burst", "2"));
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
         int refused = 0;

@@ -87,7 +87,7 @@ class DnsTest {
     }
 
     @Test
-    void targetsOfServicesHaveTheAddressesThatTheySpell() {
+    void srvTargetsResolveToTheAddressesTheyEncode() {
         assertThat(data(at.dns().udp("0A000001.addr.tagbahn.", Type.A))).containsExactly("10.0.0.1");
         assertThat(data(at.dns().udp("20010db8000000000000000000000001.addr.tagbahn.", Type.AAAA)))
                 .containsExactly("2001:db8:0:0:0:0:0:1");
@@ -98,7 +98,7 @@ class DnsTest {
     }
 
     @Test
-    void namedPortIsAskedForAsAService() {
+    void namedPortIsQueriedAsAService() {
         at.caller()
                 .register(instance("i1", "eu.books", "10.0.0.1", 8_080).setNamedPorts(Map.of("gRPC", 9_090, "x", 1)));
         at.caller().register(instance("i2", "eu.books", "10.0.0.2", 8_080));
@@ -136,7 +136,7 @@ class DnsTest {
     }
 
     @Test
-    void instancesThatAreNotUpAreNotToldAndTheirNameStays() {
+    void instancesThatAreNotUpAreOmittedButTheirNameExists() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
         awaitNames();
         assertThat(at.dns().udp("books.service.tagbahn.", Type.A).answers()).hasSize(1);
@@ -150,7 +150,7 @@ class DnsTest {
     }
 
     @Test
-    void namesBetweenOthersExistAndHaveNothing() {
+    void emptyNonTerminalsExistWithoutRecords() {
         at.caller().register(instance("i1", "eu.pay", "10.0.0.1", 80));
         awaitNames();
 
@@ -167,7 +167,7 @@ class DnsTest {
     }
 
     @Test
-    void domainSaysWhoAnswersForIt() {
+    void domainHasAuthorityRecords() {
         assertThat(data(at.dns().udp("Tagbahn.", Type.NS))).containsExactly("ns.tagbahn.");
         assertThat(data(at.dns().udp("ns.tagbahn.", Type.A))).containsExactly("127.0.0.1");
         assertThat(at.dns().udp("tagbahn.", Type.SOA).answers()).hasSize(1);
@@ -177,7 +177,7 @@ class DnsTest {
     }
 
     @Test
-    void questionForEverythingGetsAShortAnswer() {
+    void anyQueryGetsAMinimalResponse() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
 
         Answer answer = at.dns().udp("books.service.tagbahn.", Type.ANY);
@@ -211,7 +211,7 @@ class DnsTest {
     // ------------------------------------------------------------ invalid queries
 
     @Test
-    void whatIsNotAnsweredIsRefusedWithTheCodeForIt() throws IOException {
+    void unsupportedQueryGetsTheMatchingErrorCode() throws IOException {
         assertThat(at.dns().udp("example.org.", Type.A).code()).isEqualTo(Rcode.REFUSED);
         assertThat(at.dns().udp("xtagbahn.", Type.A).code()).isEqualTo(Rcode.REFUSED);
         assertThat(at.dns().udp("tagbahn.", Type.AXFR).code()).isEqualTo(Rcode.REFUSED);
@@ -235,7 +235,7 @@ class DnsTest {
     }
 
     @Test
-    void extensionsAreAnsweredInTheVersionThatIsSpoken() {
+    void ednsIsAnsweredInTheSupportedVersion() {
         Message newer = at.dns().query("tagbahn.", Type.SOA);
         newer.addRecord(new OPTRecord(1_232, 0, 1), Section.ADDITIONAL);
         Answer refused = at.dns().udp(newer);
@@ -250,7 +250,7 @@ class DnsTest {
 
     /** Two servers that respond to each other's responses would loop forever. */
     @Test
-    void answersAreNotAnswered() {
+    void responsesAreIgnored() {
         Message answer = at.dns().query("tagbahn.", Type.SOA);
         answer.getHeader().setFlag(Flags.QR);
         at.dns().send(answer.toWire());
@@ -265,7 +265,7 @@ class DnsTest {
     }
 
     @Test
-    void hostileDatagramsLeaveTheServerAsItWas() {
+    void malformedDatagramsDoNotAffectTheServer() {
         long seed = 600;
         SplittableRandom random = new SplittableRandom(seed);
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
@@ -325,7 +325,7 @@ class DnsTest {
     }
 
     @Test
-    void connectionThatBringsNoWholeQueryEnds() throws IOException {
+    void connectionWithAnIncompleteQueryIsClosed() throws IOException {
         byte[] query = TestingDns.framed(at.dns().query("tagbahn.", Type.SOA).toWire());
         try (Socket silent = at.dns().connect();
                 Socket half = at.dns().connect()) {
@@ -337,7 +337,7 @@ class DnsTest {
     }
 
     @Test
-    void connectionThatTakesNoAnswersEnds() throws IOException {
+    void connectionThatReadsNoResponsesIsClosed() throws IOException {
         for (int i = 0; i < 300; i++) {
             at.caller().register(instance("i" + i, "books", "10.0.1." + i % 250, 1_000 + i));
         }
@@ -355,7 +355,7 @@ class DnsTest {
     }
 
     @Test
-    void connectionsBeyondTheLimitAreClosedAsTheyCome() throws IOException {
+    void connectionsAboveTheLimitAreClosedOnAccept() throws IOException {
         try (Socket one = at.dns().connect();
                 Socket two = at.dns().connect();
                 Socket three = at.dns().connect();
@@ -375,7 +375,7 @@ class DnsTest {
     }
 
     @Test
-    void whatIsNoQueryEndsItsConnection() throws IOException {
+    void invalidQueryClosesItsConnection() throws IOException {
         for (byte[] bytes : List.of(new byte[] {0, 0}, new byte[] {0, 1, 7}, new byte[] {-1, -1, 0})) {
             try (Socket socket = at.dns().connect()) {
                 socket.getOutputStream().write(bytes);

@@ -44,8 +44,7 @@ class DrainingEverywhereTest {
             + "\" . ?instance tb:tag ?tag ; tb:status tb:Up ; tb:host ?host . }";
 
     @Test
-    void aHostThatDrainsIsGoneFromTheVeryNextAnswerOnEveryWayAndBackInTheNextAfterThat(@TempDir Path folder)
-            throws IOException {
+    void drainingAndRecoveryAreImmediatelyVisibleThroughEveryApi(@TempDir Path folder) throws IOException {
         NodeConfig config = NodeConfig.parse(Map.of(
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", folder.toString(),

@@ -59,7 +59,7 @@ final class EncryptedClusterTest {
     }
 
     @Test
-    void keysAreChangedInThreeStepsWhileNodesRunAndComeAndGo() throws IOException {
+    void keysRotateInThreeStepsWhileNodesJoinAndLeave() throws IOException {
         KeyFolder keys = keys();
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             start(nodes, "a", keys.of("a"));
@@ -82,7 +82,7 @@ final class EncryptedClusterTest {
     }
 
     @Test
-    void nodeWithoutKeysIsToldWhatItLacks() {
+    void nodeWithoutKeysReportsThatItNeedsThem() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             start(nodes, "a", keys().of("any"));
             assertThatThrownBy(() -> nodes.start("b", nodes.address("a")))
@@ -93,7 +93,7 @@ final class EncryptedClusterTest {
     }
 
     @Test
-    void nodeWithKeysIsToldThatTheOthersHaveNone() {
+    void nodeWithKeysReportsThatTheOthersHaveNone() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             nodes.start("a");
             Path keys = keys().of("any");

@@ -59,7 +59,7 @@ final class GossipTest {
 
     /** The only seed of all other nodes restarts, and has no seed of its own. */
     @Test
-    void onlySeedThatStartsAgainFindsItsClusterAndAnswersNothingEmpty() {
+    void restartedOnlySeedRejoinsAndReturnsNoEmptyResult() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             String listen = "127.0.0.1:" + nodes.start("a").address().getPort();
             String seed = nodes.address("a");
@@ -108,7 +108,7 @@ final class GossipTest {
     }
 
     @Test
-    void nodeThatLeavesIsNoMemberAnyMoreWhenItHasStopped() {
+    void leavingNodeIsNoLongerAMemberOnceStopped() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             nodes.start("a");
             nodes.start("b", nodes.address("a"));
@@ -143,7 +143,7 @@ final class GossipTest {
     }
 
     @Test
-    void garbageAtThePortsForMembersIsCountedAndChangesNothing() throws IOException {
+    void garbageOnMemberPortsIsCountedAndIgnored() throws IOException {
         long seed = 17;
         SplittableRandom random = new SplittableRandom(seed);
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
@@ -179,7 +179,7 @@ final class GossipTest {
     }
 
     @Test
-    void nodeOfAnotherClusterIsNotTakenIn() {
+    void nodeOfAnotherClusterIsNotAdmitted() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             nodes.start("a");
             nodes.start("b", "127.0.0.1:0", Map.of("cluster.name", "other"));
@@ -198,7 +198,7 @@ final class GossipTest {
     }
 
     @Test
-    void nodeThatListensToMoreThanTheLoopbackNeedsLeaveToJoin() {
+    void nonLoopbackNodeNeedsExplicitPermissionToJoin() {
         assertThatThrownBy(() -> Node.start(NodeConfig.parse(Map.of(
                         "node.listen", "0.0.0.0:0",
                         "node.advertise", "127.0.0.1:1",
@@ -210,7 +210,7 @@ final class GossipTest {
     }
 
     @Test
-    void damagedMemoryOfMembersIsNoHindrance() throws IOException {
+    void corruptMemberFileDoesNotPreventStartup() throws IOException {
         Files.createDirectories(folder.resolve("a"));
         Files.writeString(folder.resolve("a").resolve("incarnation"), "many\n");
         Files.writeString(folder.resolve("a").resolve("peers"), "nowhere\n\n:::1\n");

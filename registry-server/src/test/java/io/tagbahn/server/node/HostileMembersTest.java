@@ -115,7 +115,7 @@ final class HostileMembersTest {
     }
 
     @Test
-    void forgedDeathsWithoutTheKeyAreCountedAndNotHeard() throws Exception {
+    void forgedDeathsWithoutTheKeyAreCountedAndIgnored() throws Exception {
         try (GossipingNodes nodes = threeNodes(true)) {
             forgeDeaths(nodes, CLUSTER, packet -> packet);
             awaitCount(nodes, "packets.unsealed", 2 * ROUNDS);
@@ -146,7 +146,7 @@ final class HostileMembersTest {
     }
 
     @Test
-    void packetThatIsSentAgainIsNotHeardAgain() throws Exception {
+    void replayedPacketIsIgnored() throws Exception {
         try (GossipingNodes nodes = threeNodes(true)) {
             // Uses the nodes' own keys, like a packet recorded by an eavesdropper.
             KeyFolder keys = KeyFolder.open(folder.resolve("keys"), new SecureRandom());

@@ -58,7 +58,7 @@ class HotKeyAndQuotaTest {
     }
 
     @Test
-    void whatIsAskedForMostIsReadFromAllItsOwners() {
+    void hotKeyIsReadFromAllItsOwners() {
         Map<String, String> two = Map.of("cluster.replicas", "2");
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             List<String> all = List.of("a", "b", "c", "d");
@@ -160,7 +160,7 @@ class HotKeyAndQuotaTest {
     }
 
     @Test
-    void whatWasLetInIsCounted() {
+    void admittedCallsAreCounted() {
         start(1, Map.of(), "a");
         LeaseGrant grant = register();
         cluster.at("a").tagDiscover(TAG);

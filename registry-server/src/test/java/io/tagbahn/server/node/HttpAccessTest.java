@@ -136,7 +136,7 @@ final class HttpAccessTest {
     }
 
     @Test
-    void everyOperationOfTheDocumentIsAskedFor() {
+    void everyDocumentedOperationIsCovered() {
         List<String> documented = new ArrayList<>();
         web.get("/v1/openapi.json")
                 .json()
@@ -152,7 +152,7 @@ final class HttpAccessTest {
 
     @ParameterizedTest
     @MethodSource("calls")
-    void callIsAnsweredAsFarAsItsTokenAllows(Call call) {
+    void responseStatusFollowsTheTokensPermissions(Call call) {
         assertThat(send("PUT", "/v1/instances/p", "{'service':'payments','host':'10.0.0.3','port':80}", full)
                         .status())
                 .isEqualTo(200);
@@ -168,7 +168,7 @@ final class HttpAccessTest {
 
     @ParameterizedTest
     @CsvSource({"/v1/watch?tag=shop,200", "/v1/watch?tag=payments,403", "/v1/catalog,403"})
-    void streamBeginsOnlyForWhoMayReadIt(String path, int ofLimited) throws IOException, InterruptedException {
+    void streamRequiresReadPermission(String path, int ofLimited) throws IOException, InterruptedException {
         assertThat(statusOfStream(path, NO_TOKEN)).isEqualTo(401);
         assertThat(statusOfStream(path, limited)).isEqualTo(ofLimited);
         assertThat(statusOfStream(path, full)).isEqualTo(200);
@@ -193,7 +193,7 @@ final class HttpAccessTest {
                 "/v1/matches?concept=http://example.org/works%23Novel",
                 "/v1/watch?concept=http://example.org/works%23Novel"
             })
-    void tagOutsideTheLimitsIsNotTold(String path) {
+    void tagOutsideTheLimitsIsHidden(String path) {
         await().pollDelay(Duration.ZERO)
                 .untilAsserted(
                         () -> assertThat(get(path, full).response().body()).contains(NS + "Work"));
@@ -203,7 +203,7 @@ final class HttpAccessTest {
     }
 
     @Test
-    void tagOutsideTheLimitsIsGivenAwayByNoFilterAndNoRefusal() {
+    void filtersAndErrorsDoNotLeakTagsOutsideTheLimits() {
         assertThat(get("/v1/instances?tag=" + encoded(NS + "Book"), limited)
                         .json()
                         .get("instances"))
@@ -218,7 +218,7 @@ final class HttpAccessTest {
     }
 
     @Test
-    void cursorsOfRegistrationsNameNoneOutsideTheLimits() {
+    void cursorsDoNotLeakRegistrationsOutsideTheLimits() {
         List<String> own = new ArrayList<>(List.of("s"));
         try (AccessCaller operator = new AccessCaller(node, full)) {
             for (int i = 0; i < 2_500; i++) {
@@ -261,14 +261,14 @@ final class HttpAccessTest {
     }
 
     @Test
-    void longBodyWithATokenIsTaken() {
+    void longBodyWithATokenIsAccepted() {
         assertThat(send("POST", "/v1/heartbeats", "{'leases':[]" + " ".repeat(70_000) + "}", limited)
                         .status())
                 .isEqualTo(200);
     }
 
     @Test
-    void tokenThatNobodyMadeIsRefused() {
+    void unknownTokenIsRejected() {
         assertThat(get("/v1/members", "tgb_aaaaaaaaaa_" + "b".repeat(32)).problem())
                 .isEqualTo("bad-token");
     }

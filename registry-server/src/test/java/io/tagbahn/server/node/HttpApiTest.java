@@ -73,7 +73,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void whatIsRegisteredOverHttpIsFoundOverBothAndGoneFromBoth() {
+    void httpRegistrationAndRemovalAreVisibleOverHttpAndThrift() {
         Answer granted = register("i/1", "livros", ",'tags':['" + NS + "Livro'],'metadata':{'v':'1'}");
         assertThat(granted.status()).isEqualTo(200);
         long generation = granted.json().get("generation").asLong();
@@ -166,7 +166,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void slashesThatAreNotEncodedLeadNowhereAndNobodyIsSentElsewhere() {
+    void unencodedSlashesMatchNothingAndDoNotRedirect() {
         for (String path :
                 List.of("/v1/instances/a/b", "/v1/instances//a", "//v1/status", "/v1/status/", "/v1/instances/")) {
             Answer answer = web.put(path, "{'service':'s','host':'h','port':1}");
@@ -219,7 +219,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void whoeverRenewsAnEarlierRegistrationIsToldTheNewest() {
+    void renewingAnOldGenerationReturnsTheNewest() {
         long earlier = register("a", "s", "").json().get("generation").asLong();
         long newest = register("a", "s", "").json().get("generation").asLong();
         Answer refused = web.put("/v1/instances/a/lease?generation=" + earlier, "");
@@ -235,7 +235,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void pagesTogetherTellEverythingOnce() {
+    void pagesCoverEverythingOnce() {
         for (int i = 0; i < 25; i++) {
             register("i" + i, "name-" + i, ",'tags':['" + NS + "T" + i + "']");
         }
@@ -262,7 +262,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void operatorsWordHoldsAndIsSeenEverywhere() {
+    void statusOverrideAppliesAndIsVisibleEverywhere() {
         register("a", "s", "");
         assertThat(web.put("/v1/instances/a/status", "{'status':'draining','reason':'kernel'}")
                         .status())
@@ -279,7 +279,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void meaningIsAskedWithAnExplanation() {
+    void semanticQueryReturnsAnExplanation() {
         String path = "/v1/ontologies/" + encoded(ONTOLOGY);
         assertThat(put(path + "?dryRun=true").json().path("effect").isMissingNode())
                 .isFalse();
@@ -352,7 +352,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void catalogueGoesOnFromItsToken() {
+    void catalogueResumesFromItsToken() {
         register("a", "s", "");
         JsonNode first = web.get("/v1/catalog").json();
         assertThat(first.get("reset").asBoolean()).isTrue();
@@ -364,7 +364,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void whatIsNotKnownIsRefusedByItsName() {
+    void unknownInputIsRejectedByName() {
         Answer parameter = web.get("/v1/services?perfix=a");
         assertThat(parameter.status()).isEqualTo(400);
         assertThat(parameter.json().get("field").asText()).isEqualTo("perfix");
@@ -379,7 +379,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void whatARequestSaysOfItselfHolds() {
+    void requestContextHeadersAreHonoured() {
         register("a", "s", "");
         Answer late = web.send(web.request("/v1/services/s/instances").header("Tagbahn-Deadline-Millis", "0"));
         assertThat(late.status()).isEqualTo(503);
@@ -397,7 +397,7 @@ final class HttpApiTest {
     }
 
     @Test
-    void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() throws IOException {
+    void exhaustedQuotaDelaysAllButLeaseCalls() throws IOException {
         stop();
         node = Node.start(NodeConfig.parse(Map.of(
                 "node.listen", "127.0.0.1:0",
@@ -446,7 +446,7 @@ final class HttpApiTest {
     // ------------------------------------------------------------ OpenAPI document
 
     @Test
-    void answersAreAsTheDocumentSays() throws Exception {
+    void responsesMatchTheOpenApiDocument() throws Exception {
         Set<String> seen = new HashSet<>();
         JsonNode document = web.get("/v1/openapi.json").json();
         JsonSchemaFactory factory = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);

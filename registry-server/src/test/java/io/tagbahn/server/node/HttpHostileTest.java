@@ -141,14 +141,14 @@ final class HttpHostileTest {
                 "FOO /v1/status HTTP/1.1~host: localhost~connection: close~~|405",
                 "OPTIONS /v1/status HTTP/1.1~host: localhost~connection: close~~|204"
             })
-    void eachRequestHasTheAnswerThatItDeserves(String request, int status) throws IOException {
+    void eachMalformedRequestGetsTheRightStatus(String request, int status) throws IOException {
         String answer = answerTo(request.replace("~", "\r\n"));
         assertThat(statuses(answer)).as(answer).containsExactly(status);
         assertHealthy();
     }
 
     @Test
-    void tooLongHeadsAreRefusedInTheirOwnWords() throws IOException {
+    void oversizedRequestHeadsGetSpecificErrors() throws IOException {
         assertThat(statuses(answerTo("GET /" + "a".repeat(10_000) + " HTTP/1.1\r\n" + HOST + "\r\n")))
                 .containsExactly(414);
         assertThat(statuses(answerTo("GET / HTTP/1.1\r\n" + HOST + "x: " + "a".repeat(10_000) + "\r\n\r\n")))
@@ -156,7 +156,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void tooLongBodiesAreRefusedHoweverTheyCome() throws IOException {
+    void oversizedBodiesAreRejectedInEveryEncoding() throws IOException {
         String chunk = "4000\r\n" + "a".repeat(0x4000) + "\r\n";
         String head = "POST /v1/heartbeats HTTP/1.1\r\n" + HOST + "content-type: application/json\r\n";
         assertThat(statuses(answerTo(head + "transfer-encoding: chunked\r\n\r\n" + chunk.repeat(12))))
@@ -166,7 +166,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void bodiesAreAskedForWhereTheCallerWaitsForThat() throws IOException {
+    void expectContinueIsHonoured() throws IOException {
         String body = "{\"leases\":[]}";
         try (Socket socket = connected()) {
             send(
@@ -184,7 +184,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void requestsThatAreSentAheadAreAnsweredInTheirOrder() throws IOException {
+    void pipelinedRequestsAreAnsweredInOrder() throws IOException {
         StringBuilder requests = new StringBuilder();
         for (int i = 0; i < 500; i++) {
             // Some requests take longer than the ones after them.
@@ -209,7 +209,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void slowHeadsAndBodiesAreGivenUp() throws IOException {
+    void slowHeadersAndBodiesTimeOut() throws IOException {
         long late = counted("http.closed.late-request");
         long idleBefore = counted("http.closed.idle");
         try (Socket head = connected();
@@ -227,7 +227,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void aLongBodyEarnsNoTimeToBeSilentIn() throws IOException {
+    void longBodyDoesNotExtendTheStallTimeout() throws IOException {
         try (Socket body = connected()) {
             send(
                     body,
@@ -237,7 +237,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void aReaderThatTakesNothingIsClosedAndHoldsLittle() throws IOException {
+    void stalledReaderIsClosedAndUsesLittleMemory() throws IOException {
         StringBuilder tags = new StringBuilder();
         for (int i = 0; i < 1_000; i++) {
             tags.append(i == 0 ? "" : ",")
@@ -268,7 +268,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void moreConnectionsThanAreAllowedAreClosedAsTheyCome() throws IOException {
+    void connectionsAboveTheLimitAreClosedOnAccept() throws IOException {
         await().until(() -> counted("http.connections-open") == 0);
         List<Socket> open = new ArrayList<>();
         try {
@@ -297,14 +297,14 @@ final class HttpHostileTest {
     }
 
     @Test
-    void oldCallersAreAnsweredWithoutChunks() throws IOException {
+    void http10ClientsGetUnchunkedResponses() throws IOException {
         String answer = answerTo("GET /v1/status HTTP/1.0\r\n\r\n");
         assertThat(statuses(answer)).containsExactly(200);
         assertThat(answer).doesNotContain("chunked").contains("content-length").endsWith("}");
     }
 
     @Test
-    void requestsOfAllKindsOfNonsenseLeaveTheNodeAsItWas() throws IOException {
+    void fuzzedRequestsDoNotAffectTheNode() throws IOException {
         long seed = 8_500;
         SplittableRandom random = new SplittableRandom(seed);
         String[] valid = {
@@ -344,7 +344,7 @@ final class HttpHostileTest {
     }
 
     @Test
-    void aPortOnAllAddressesRefusesOtherNamesWhereItIsToldTo(@TempDir Path own) throws IOException {
+    void wildcardListenerRejectsOtherHostNamesIfConfigured(@TempDir Path own) throws IOException {
         Map<String, String> settings = Map.of(
                 "node.listen",
                 "127.0.0.1:0",

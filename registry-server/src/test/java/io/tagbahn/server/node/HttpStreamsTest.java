@@ -105,7 +105,7 @@ final class HttpStreamsTest {
     }
 
     @Test
-    void aReaderIsToldWhatIsAndThenEachChange() throws IOException {
+    void readerGetsTheCurrentStateAndThenEachChange() throws IOException {
         register("a", "s");
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
             assertThat(instances(reader.next("change"))).isEqualTo(1);
@@ -119,7 +119,7 @@ final class HttpStreamsTest {
     }
 
     @Test
-    void whoeverComesBackWithItsLastEventMissesNothingAndHearsNothingTwice() throws IOException {
+    void resumingFromTheLastEventMissesAndRepeatsNothing() throws IOException {
         register("a", "s");
         String last;
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
@@ -142,7 +142,7 @@ final class HttpStreamsTest {
     }
 
     @Test
-    void readersOfTheSameWaitAsOneAndHearAllWhoeverOfThemLeaves() throws IOException {
+    void identicalStreamsShareAWatchThatSurvivesAnyReaderLeaving() throws IOException {
         register("a", "s");
         List<Reader> readers = new ArrayList<>();
         try (Reader other = new Reader("/v1/watch?tag=t", "")) {
@@ -182,7 +182,7 @@ final class HttpStreamsTest {
     }
 
     @Test
-    void aQuestionThatMakesNoSenseIsRefusedWithAStatusOfItsOwn() {
+    void invalidQueryIsRejectedWithAnHttpStatus() {
         for (String query : List.of("", "?tag=%3Ca", "?concept=x&tag=y", "?concept=relative", "?tag=a&mode=any")) {
             assertThat(web.send(web.request("/v1/watch" + query).header("accept", "text/event-stream"))
                             .status())
@@ -193,7 +193,7 @@ final class HttpStreamsTest {
 
     // Many readers follow constantly changing data while health and metrics are requested.
     @Test
-    void manyReadersHearOfChangesAndHealthAndMetricsAnswerMeanwhileWithoutAThreadEach() throws IOException {
+    void manyReadersNeedNoThreadEachAndDoNotBlockHealthOrMetrics() throws IOException {
         register("i0", "s0");
         int threads = Thread.activeCount();
         List<Reader> readers = new ArrayList<>();
@@ -260,7 +260,7 @@ final class HttpStreamsTest {
     }
 
     @Test
-    void streamsEndInOrderWhenTheNodeStops() throws IOException {
+    void streamsEndCleanlyWhenTheNodeStops() throws IOException {
         register("a", "s");
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
             reader.next("change");

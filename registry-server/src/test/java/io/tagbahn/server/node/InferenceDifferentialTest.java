@@ -240,7 +240,7 @@ class InferenceDifferentialTest {
 
     @ParameterizedTest
     @CsvSource({"1,1,11", "3,1,12", "3,2,13"})
-    void answersAreThoseOfTheNaiveClosureAfterEachChange(int nodes, int replicas, long seed) {
+    void resultsMatchTheNaiveClosureAfterEachChange(int nodes, int replicas, long seed) {
         start(replicas, nodes);
         Random random = new Random(seed);
         List<Axiom> axioms = new ArrayList<>();
@@ -326,7 +326,7 @@ class InferenceDifferentialTest {
     }
 
     @Test
-    void noAnswerIsOneThatWasNeverTrue() {
+    void everyResultWasTrueAtSomePoint() {
         start(1, 3);
         String without = new Axiom("C1", SUB_CLASS, "C0").text() + new Axiom("C2", SUB_CLASS, "C0").text();
         String with = without + new Axiom("C3", SUB_CLASS, "C0").text();

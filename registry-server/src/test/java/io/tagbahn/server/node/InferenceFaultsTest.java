@@ -152,7 +152,7 @@ class InferenceFaultsTest {
     }
 
     @Test
-    void escapesThatStandForNoCharacterAreRefusedWithTheirPlace() {
+    void invalidEscapesAreRejectedWithTheirPosition() {
         for (String bad : List.of("<urn:\\uD800>", "\"\\uDC00\\uD800\"", "\"\\U00110000\"")) {
             for (String mediaType : List.of("text/turtle", "application/n-triples")) {
                 refused(mediaType, "<urn:a> <urn:b> <urn:c> .\n<urn:a> <urn:b> " + bad + " .\n", "line 2");
@@ -161,7 +161,7 @@ class InferenceFaultsTest {
     }
 
     @Test
-    void circlesAndLongChainsAreTaken() {
+    void cyclesAndLongChainsAreAccepted() {
         StringBuilder document = new StringBuilder(triple("Book", "Work"));
         int circle = 10_000;
         for (int i = 0; i < circle; i++) {
@@ -257,7 +257,7 @@ class InferenceFaultsTest {
 
     /** A slow reader misses nothing, and another watcher still receives each change in time. */
     @Test
-    void manyWatchesOnOneSlowConnectionAreAllToldInTheEndAndHoldUpNobody() throws Exception {
+    void watchesOnASlowConnectionConvergeAndBlockNoOne() throws Exception {
         int rounds = 2;
         AtomicBoolean over = new AtomicBoolean();
         AtomicInteger latest = new AtomicInteger();
@@ -325,7 +325,7 @@ class InferenceFaultsTest {
 
     /** With many watchers of constantly changing data, writes and status calls succeed, and all watchers converge. */
     @Test
-    void watchersOfWhatChangesAllTheTimeHoldUpNeitherWritersNorStatus() throws Exception {
+    void watchersOfBusyDataBlockNeitherWritesNorStatus() throws Exception {
         int watchers = 2_000;
         int services = 20;
         int changes = 100;

@@ -183,7 +183,7 @@ class InferenceTest {
     }
 
     @Test
-    void dryRunTellsAndChangesNothing() {
+    void dryRunReportsAndChangesNothing() {
         start(2, "n1", "n2", "n3");
         registerCaseStudy();
         OntologyReceipt receipt = cluster.at("n2")
@@ -198,7 +198,7 @@ class InferenceTest {
     }
 
     @Test
-    void documentComesBackAsItWasPut() throws IOException {
+    void documentIsReturnedUnchanged() throws IOException {
         start(1, "n1", "n2", "n3");
         String document = caseStudy();
         cluster.at("n1").putOntology(OBRAS, document);
@@ -219,7 +219,7 @@ class InferenceTest {
     }
 
     @Test
-    void refusedDocumentLeavesWhatIsInForce() {
+    void rejectedDocumentKeepsTheActiveOntologies() {
         start(1, "n1", "n2");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         registerCaseStudy();
@@ -239,7 +239,7 @@ class InferenceTest {
     }
 
     @Test
-    void puttingAtTwoNodesAtOnceEndsInOneStateEverywhere() {
+    void concurrentPutsAtTwoNodesConverge() {
         start(1, "n1", "n2", "n3");
         for (int round = 0; round < 5; round++) {
             List<CompletableFuture<OntologyReceipt>> puts = new ArrayList<>();
@@ -259,7 +259,7 @@ class InferenceTest {
     }
 
     @Test
-    void nodeThatComesLaterHasTheOntologiesBeforeItAnswers() {
+    void lateNodeLoadsOntologiesBeforeItAnswers() {
         start(1, "n1", "n2");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         registerCaseStudy();
@@ -270,7 +270,7 @@ class InferenceTest {
     }
 
     @Test
-    void missedChangeIsMadeUpFor() {
+    void missedChangeIsRepaired() {
         start(1, "n1", "n2", "n3");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         cluster.kill("n3");
@@ -324,7 +324,7 @@ class InferenceTest {
     }
 
     @Test
-    void limitNearAndModesAreHeeded() {
+    void limitNearAndModesAreHonoured() {
         start(1, "n1", "n2", "n3");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         for (int i = 0; i < 9; i++) {
@@ -351,7 +351,7 @@ class InferenceTest {
     }
 
     @Test
-    void registrationIsToldWhatIsOddAboutItsTags() {
+    void registrationReturnsTagWarnings() {
         start(1, "n1", "n2", "n3");
         assertThat(warnings("before", EX + "Obraa")).isEmpty();
         cluster.at("n1").putOntology(OBRAS, caseStudy());
@@ -396,7 +396,7 @@ class InferenceTest {
     }
 
     @Test
-    void queryThatFindsNothingIsToldWhatWasProbablyMeant() {
+    void queryWithoutMatchesReturnsSuggestions() {
         start(1, "n1", "n2", "n3");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         registerCaseStudy();
@@ -413,7 +413,7 @@ class InferenceTest {
     }
 
     @Test
-    void receiptTellsWhatIsOddAboutADocument() {
+    void receiptListsDocumentWarnings() {
         start(1, "n1");
         cluster.at("n1").register(instance("i", "odd", "10.0.0.1", 80), EX + "Nowhere");
         String document = "@prefix : <" + EX + "> . @prefix owl: <http://www.w3.org/2002/07/owl#> ."

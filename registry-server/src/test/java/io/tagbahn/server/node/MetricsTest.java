@@ -100,7 +100,7 @@ class MetricsTest {
     }
 
     @Test
-    void formatIsTheOneThatTheReaderPrefers() {
+    void formatFollowsTheAcceptHeader() {
         HttpResponse<String> text = ask("GET", "/metrics");
         HttpResponse<String> open =
                 ask("GET", "/metrics", "Accept", "application/openmetrics-text;version=1.0.0,text/plain;q=0.5");
@@ -116,14 +116,14 @@ class MetricsTest {
     }
 
     @Test
-    void documentedTableIsTheOneInForce() throws IOException {
+    void documentedTableMatchesTheMetrics() throws IOException {
         assertThat(Files.readString(DOCS.resolve("monitoring.md")))
                 .as("docs/monitoring.md holds this table")
                 .contains(node.seriesTable());
     }
 
     @Test
-    void allSeriesAreThereBeforeAnythingHasHappened() throws IOException {
+    void allSeriesExistAtStartup() throws IOException {
         Matcher documented =
                 Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\|").matcher(Files.readString(DOCS.resolve("monitoring.md")));
         Set<String> wanted = documented.results().map(row -> row.group(1)).collect(Collectors.toSet());
@@ -133,7 +133,7 @@ class MetricsTest {
     }
 
     @Test
-    void dashboardAsksForSeriesThatThereAre() throws IOException {
+    void dashboardQueriesOnlyExistingSeries() throws IOException {
         String dashboard = Files.readString(DOCS.resolve("grafana").resolve("tagbahn.json"));
         Set<String> asked = Pattern.compile("\\b(tagbahn|jvm|process|system)_[a-z0-9_]+")
                 .matcher(dashboard)
@@ -149,7 +149,7 @@ class MetricsTest {
     }
 
     @Test
-    void callsAreCountedByWhatWasAskedAndHowItEnded() {
+    void callsAreCountedByOperationAndOutcome() {
         caller.register(instance("i1", "books", "10.0.0.1", 80), "urn:a", "urn:b");
         caller.discover("books");
         caller.discover("books");
@@ -181,7 +181,7 @@ class MetricsTest {
 
     /** Otherwise any client could exhaust the memory of the node and of Prometheus. */
     @Test
-    void whatCallersMakeUpMakesNoSeries() {
+    void callerInputCreatesNoSeries() {
         ask("GET", "/metrics"); // the scrape's own series appears with its first request
         Set<String> before = series(scrape());
 
@@ -211,7 +211,7 @@ class MetricsTest {
     }
 
     @Test
-    void whereTokensAreNeededMetricsAreForThoseWhoMayRead() {
+    void metricsRequireReadPermissionIfTokensAreRequired() {
         stop();
         start(Map.of("access.mode", "tokens"));
 

@@ -35,7 +35,7 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void nodeThatCannotReadWhichOntologiesItHasDoesNotStart() throws IOException {
+    void nodeDoesNotStartIfItsOntologyIndexIsUnreadable() throws IOException {
         Path ontologies = Files.createFile(folder.resolve("ontologies"));
         assertThatThrownBy(() -> Node.start(config()))
                 .isInstanceOf(UncheckedIOException.class)
@@ -90,7 +90,7 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void damagedIdIsRefusedRatherThanTaken() throws IOException {
+    void corruptIdIsRejected() throws IOException {
         Node.start(config()).close();
         for (String damage : new String[] {"", "\n", "no id", "\u0000\u0001"}) {
             Files.writeString(folder.resolve("node-id"), damage);
@@ -102,7 +102,7 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void portThatIsTakenIsToldAndLeavesNothingBehind(@TempDir Path other) {
+    void portInUseIsReportedAndLeaksNothing(@TempDir Path other) {
         try (Node first = Node.start(config())) {
             String taken = "127.0.0.1:" + first.address().getPort();
             assertThatThrownBy(() -> Node.start(config("node.listen", taken, "node.data-dir", other.toString())))
@@ -138,7 +138,7 @@ class NodeLifecycleTest {
     }
 
     @Test
-    void damagedFileOfStatusesIsRefusedRatherThanDropped() throws IOException {
+    void corruptStatusFileIsRejectedRatherThanDropped() throws IOException {
         try (Node node = Node.start(config());
                 TestingCaller caller = new TestingCaller(node.address())) {
             caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));

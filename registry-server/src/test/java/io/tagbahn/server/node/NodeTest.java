@@ -100,7 +100,7 @@ class NodeTest {
     }
 
     @Test
-    void answersAreSpeltAsTheQuestionWas() {
+    void responsesUseTheRequestsSpelling() {
         caller.register(instance("i1", "livros", "10.0.0.1", 80), HORROR);
         String spelling = HORROR + " .";
 
@@ -129,7 +129,7 @@ class NodeTest {
     }
 
     @Test
-    void noPeersOnlyWhereNoTagHasOne() {
+    void noPeersErrorOnlyIfNoTagHasAnInstance() {
         caller.register(instance("i1", "livros", "10.0.0.1", 80), "a");
 
         assertThat(caller.tagDiscover("b", "a")).containsOnlyKeys("a");
@@ -188,7 +188,7 @@ class NodeTest {
     }
 
     @Test
-    void limitsOfACallAreHeldAndNamed() {
+    void callLimitsAreEnforcedAndNamed() {
         restart(Map.of(
                 "limits.tags-per-query", "3", "limits.leases-per-heartbeat", "2", "limits.tags-per-registration", "2"));
         caller.register(instance("i", "s", "10.0.0.1", 80), "a", "b");
@@ -233,7 +233,7 @@ class NodeTest {
     }
 
     @Test
-    void partsOfOneGenerationUnite() {
+    void partsOfOneGenerationMerge() {
         long generation =
                 caller.register(instance("i", "s", "10.0.0.1", 80), "a").getGeneration();
         RegisterQuery part = new RegisterQuery(instance("i", "s", "10.0.0.1", 80), List.of("b"))
@@ -279,7 +279,7 @@ class NodeTest {
     }
 
     @Test
-    void operatorsWordStandsOverRegistrationsAndRestarts() {
+    void statusOverrideSurvivesRegistrationsAndRestarts() {
         caller.register(instance("i", "s", "10.0.0.1", 80), "a");
         caller.setStatus("i", InstanceStatus.OUT_OF_SERVICE, "disk is failing");
         assertThatThrownBy(() -> caller.discover("s")).isInstanceOf(NoPeersAvailable.class);
@@ -335,7 +335,7 @@ class NodeTest {
     }
 
     @Test
-    void namesComeInPagesInTheOrderOfTheirBytes() {
+    void namesArePagedInByteOrder() {
         // In UTF-16 the second would come before the first.
         caller.register(instance("i", "s", "10.0.0.1", 80), "\uFF5E", "\uD83D\uDE00", "a", "b", "ab");
 
@@ -351,7 +351,7 @@ class NodeTest {
     }
 
     @Test
-    void answerThatWouldPassTheFrameIsRefusedAndPagesEndEarly() {
+    void responseAboveTheFrameLimitIsRejectedAndPagesEndEarly() {
         restart(Map.of("rpc.frame-bytes", "65536"));
         for (int i = 0; i < 200; i++) {
             caller.register(

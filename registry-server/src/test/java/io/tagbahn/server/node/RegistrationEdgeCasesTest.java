@@ -151,7 +151,7 @@ class RegistrationEdgeCasesTest {
         "::FFFF:0a00:0009, 10.0.0.9",
         "1:0:0:2:0:0:0:3, 1:0:0:2::3"
     })
-    void legalFormsOfAnAddressComeBackInOne(String given, String canonical) throws Exception {
+    void validAddressFormsAreNormalized(String given, String canonical) throws Exception {
         caller.register(instance("i", "s", given, 80));
 
         ServicePeer peer = caller.discover("s").get(0);
@@ -190,7 +190,7 @@ class RegistrationEdgeCasesTest {
     }
 
     @Test
-    void addressThatComesBackCanBeCalled() throws Exception {
+    void returnedAddressCanBeCalled() throws Exception {
         for (String loopback : List.of("127.0.0.1", "[::1]", "::ffff:127.0.0.1")) {
             Instance registered = instance("i", "s", loopback, 1);
             try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getByName(loopback))) {
@@ -207,7 +207,7 @@ class RegistrationEdgeCasesTest {
     }
 
     @Test
-    void serviceThatIsGoneLeavesItsNamesAtOnceAndMayComeBack() {
+    void removedServiceLeavesItsNamesImmediatelyAndMayReturn() {
         List<String> before = caller.allNames(100);
         for (int round = 0; round < 3; round++) {
             List<LeaseRef> leases = new ArrayList<>();

@@ -89,7 +89,7 @@ class RegistrationsTest {
     }
 
     @Test
-    void everyNodeTellsEachRegistrationOnceInTheSameOrderWhateverThePages() {
+    void everyNodeListsEachRegistrationOnceInTheSameOrderForAnyPageSize() {
         List<String> first = ids(all("a", 1_000));
         assertThat(first).containsExactlyInAnyOrderElementsOf(expected());
         for (int limit : List.of(1, 7, 1_000)) {
@@ -105,7 +105,7 @@ class RegistrationsTest {
     }
 
     @Test
-    void aRegistrationIsToldWithItsTagsItsLeaseAndWhatAnOperatorSays() {
+    void registrationIncludesItsTagsLeaseAndStatusOverride() {
         cluster.at("c").setStatus("i3", InstanceStatus.DRAINING, "new disk");
         for (String node : List.of("a", "e")) {
             RegistrationView found =
@@ -120,14 +120,14 @@ class RegistrationsTest {
     }
 
     @Test
-    void oneThatIsNotThereIsNotFound() {
+    void unknownRegistrationIsNotFound() {
         assertThatThrownBy(() ->
                         answer(cluster.node("a").registrations().registration(new InstanceId("nobody"), context())))
                 .isInstanceOf(NotFound.class);
     }
 
     @Test
-    void aCursorThatNoPageGaveIsRefused() {
+    void invalidCursorIsRejected() {
         for (String cursor : List.of("", "x", "1.", "1.!!", "1.OTk5OTk", "2.MA")) {
             assertThatThrownBy(() -> answer(cluster.node("a")
                             .registrations()

@@ -196,7 +196,7 @@ class SparqlTest {
     // ------------------------------------------------------------ results
 
     @Test
-    void caseStudyIsAnsweredAsByTheRegistryItself() {
+    void caseStudyMatchesTheRegistrysOwnResult() {
         assertThat(column("SELECT ?host { ?i tb:tag ?tag ; tb:host ?host . ?tag tb:satisfies \""
                         + statement("Obra", "temUmGenero", "Terror") + "\" } ORDER BY ?host"))
                 .containsExactly("172.17.0.11", "172.17.0.12");
@@ -216,7 +216,7 @@ class SparqlTest {
     }
 
     @Test
-    void tagsAreToldAndNeverAsserted() {
+    void tagsAreDescribedAndNeverAsserted() {
         assertThat(ask("ASK { ?t tb:subject :Filme ; tb:predicate :temUmGenero ; tb:object :Terror }"))
                 .isTrue();
         assertThat(ask("ASK { { :Filme :temUmGenero :Terror } UNION { :Obra a :Livro } }"))
@@ -224,7 +224,7 @@ class SparqlTest {
     }
 
     @Test
-    void instancesAreToldWithAllThatTheyRegistered() {
+    void instancesExposeAllRegisteredData() {
         assertThat(
                         column(
                                 "SELECT ?id { ?i tb:id ?id ; tb:service/tb:name \"books\" ; tb:serviceName \"books\" ;"
@@ -240,7 +240,7 @@ class SparqlTest {
     }
 
     @Test
-    void whatAnOperatorSaysIsToldWithTheReason() {
+    void statusOverrideIsExposedWithItsReason() {
         cluster.at("n3").setStatus("d", InstanceStatus.DRAINING, "new disk");
         assertThat(column("SELECT ?why { ?i tb:id \"d\" ; tb:status tb:Draining ; tb:ownStatus tb:Up ;"
                         + " tb:operatorStatus tb:Draining ; tb:operatorReason ?why }"))
@@ -250,7 +250,7 @@ class SparqlTest {
     }
 
     @Test
-    void membersAndTheRegistryItselfAreTold() {
+    void membersAndTheRegistryAreDescribed() {
         assertThat(column("SELECT ?id { ?m a tb:Member ; tb:id ?id ; tb:state tb:Alive ; tb:share ?share ."
                         + " FILTER (?share > 0) } ORDER BY ?id"))
                 .containsExactly("n1", "n2", "n3");
@@ -279,7 +279,7 @@ class SparqlTest {
     }
 
     @Test
-    void everyPredicateAndClassThatIsToldIsDefinedInTheVocabulary() throws Exception {
+    void vocabularyDefinesEveryPredicateAndClassInUse() throws Exception {
         Model vocabulary = org.apache.jena.rdf.model.ModelFactory.createDefaultModel();
         String text = send(HttpRequest.newBuilder(at("/v1/vocabulary"))).body();
         vocabulary.read(new java.io.StringReader(text), null, "TURTLE");
@@ -309,7 +309,7 @@ class SparqlTest {
                 "text/html, application/xml;q=0.9, */*;q=0.1|application/sparql-results+xml|<literal>c</literal>",
                 "text/csv;q=0.2, application/json;q=0.9|application/sparql-results+json|\"c\"",
             })
-    void tablesComeInTheFormThatIsAskedFor(String accept, String type, String content) {
+    void tablesUseTheRequestedFormat(String accept, String type, String content) {
         HttpResponse<String> answer = get("SELECT ?id { ?i tb:id ?id ; tb:host \"172.17.0.12\" }", "accept", accept);
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.headers().firstValue("content-type")).contains(type);
@@ -324,7 +324,7 @@ class SparqlTest {
         "application/n-triples, application/n-triples",
         "application/rdf+xml, application/rdf+xml"
     })
-    void graphsComeInTheFormThatIsAskedFor(String accept, String type) {
+    void graphsUseTheRequestedFormat(String accept, String type) {
         HttpResponse<String> answer = get("CONSTRUCT { ?i :at ?h } { ?i tb:host ?h ; tb:id \"c\" }", "accept", accept);
         assertThat(answer.headers().firstValue("content-type")).contains(type);
         assertThat(answer.body()).contains("172.17.0.12").contains("at");
@@ -342,14 +342,14 @@ class SparqlTest {
     }
 
     @Test
-    void aFormThatNobodyOffersIsRefused() {
+    void unsupportedFormatIsRejected() {
         assertThat(get("ASK {}", "accept", "image/png").statusCode()).isEqualTo(406);
         assertThat(get("ASK {}", "accept", "text/turtle").statusCode()).isEqualTo(406);
         assertThat(get("ASK {}", "accept", "*/*;q=0").statusCode()).isEqualTo(406);
     }
 
     @Test
-    void queriesMayBePostedAsFormsAndAsTheyAre() {
+    void queriesMayBePostedAsFormsOrDirectly() {
         String query = "ASK { ?i <https://tagbahn.io/ns#id> \"c\" }";
         assertThat(post(query).body()).contains("true");
         assertThat(send(
@@ -407,7 +407,7 @@ class SparqlTest {
                 "SELECT * { ?t tb:satisfies ?what }|must be bound",
                 "SELECT * { ?t tb:satisfies \"_:b\" }|blank",
             })
-    void whatReachesOutIsRefusedAndReachesNobody(String query, String reason) {
+    void externalAccessIsRejectedAndMakesNoRequest(String query, String reason) {
         assertRefused(get(query.replace("CANARY", "http://127.0.0.1:" + canary.getLocalPort() + "/x")), reason);
         assertThat(CALLS_TO_CANARY).hasValue(0);
         assertThat(LOADED).hasValue(0);
@@ -434,7 +434,7 @@ class SparqlTest {
                 "PREFIX list: <http://jena.apache.org/ARQ/list#> SELECT * { ?x list:member ?y }",
                 "PREFIX apf: <http://jena.apache.org/ARQ/property#> SELECT * { ?x apf:splitIRI (?a ?b) }",
             })
-    void propertyFunctionsArePropertiesThatNothingHas(String query) {
+    void propertyFunctionsAreTreatedAsPlainProperties(String query) {
         try (QueryExecution execution = execution(query)) {
             assertThat(ResultSetFormatter.consume(execution.execSelect())).isZero();
         }
@@ -508,7 +508,7 @@ class SparqlTest {
                 "SELECT (MAX(REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\")) AS ?x) { ?s tb:id ?o }",
                 "SELECT (COUNT(?s) AS ?x) { ?s tb:id ?o } HAVING (REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\"))",
             })
-    void whatWouldTakeForEverEndsInTime(String query) {
+    void endlessQueriesTimeOut(String query) {
         // On a busy machine, reading the registry may take longer than this.
         AtomicReference<HttpResponse<String>> ended = new AtomicReference<>();
         long[] tookNanos = new long[1];
@@ -525,7 +525,7 @@ class SparqlTest {
     }
 
     @Test
-    void repetitionsThatTurnWithoutLookingAreNoRegularExpression() {
+    void regexRepetitionsThatConsumeNoInputAreRejected() {
         assertThat(ask("ASK { FILTER (REGEX(\"a\", \"(?:(?:){99999}){99999}\")) }"))
                 .isFalse();
         assertThat(
@@ -544,7 +544,7 @@ class SparqlTest {
     }
 
     @Test
-    void valuesOfAnyFunctionCountWhileTheyMayBeInMemory() {
+    void functionValuesCountTowardsTheMemoryLimit() {
         String rows = "VALUES ?t { '" + "a".repeat(50_000) + "' } VALUES ?n { " + "1 ".repeat(700) + "} ";
         String made = "STRAFTER(?t, SUBSTR('a', ?n))";
         for (String query : List.of(
@@ -561,7 +561,7 @@ class SparqlTest {
     }
 
     @Test
-    void memoryForSortingAndTellingApartIsBounded() {
+    void memoryForSortingAndDistinctIsBounded() {
         String crossed = "{ ?a tb:id ?b . ?c tb:id ?d . ?e tb:id ?f }";
         for (String query : List.of(
                 "SELECT ?a " + crossed + " ORDER BY ?f",
@@ -581,7 +581,7 @@ class SparqlTest {
     }
 
     @Test
-    void longAnswersAreRefusedWithAWayOut() {
+    void oversizedResultsAreRejectedWithAHint() {
         assertRefused(get("SELECT * { ?a tb:id ?b . ?c tb:id ?d . ?e tb:state ?f }"), "LIMIT");
         assertRefused(
                 get("CONSTRUCT { ?a ?d ?c } { ?a tb:id ?b . ?c tb:id ?f . ?e tb:state ?d . ?e tb:id ?z }"), "LIMIT");
@@ -591,7 +591,7 @@ class SparqlTest {
     }
 
     @Test
-    void whatIsNestedTooDeeplyIsRefused() {
+    void deepNestingIsRejected() {
         int depth = 15_000;
         for (String query : List.of(
                 "ASK { FILTER (" + "(".repeat(depth) + "1" + ")".repeat(depth) + ") }",
@@ -608,7 +608,7 @@ class SparqlTest {
     }
 
     @Test
-    void mistakesAreToldWithLineAndColumn() {
+    void syntaxErrorsGiveLineAndColumn() {
         assertRefused(get("SELECT * { ?s ?p }"), "line 1, column");
         assertRefused(get("SELECT * { ?s unknown:x ?o }"), "unknown:x");
         assertRefused(send(HttpRequest.newBuilder(at("/v1/sparql"))), "missing");

@@ -169,7 +169,7 @@ class TracingTest {
     }
 
     @Test
-    void whatIsNotToBeRecordedIsNot() {
+    void unsampledTraceIsNotRecorded() {
         start(collector.endpoint(), "0");
         cluster.at("n1")
                 .register(new RegisterQuery(instance("a", "service", "10.0.0.1", 80), tags())
@@ -183,7 +183,7 @@ class TracingTest {
     }
 
     @Test
-    void aShareOfTheCallsThatComeWithoutATraceBeginsOne() {
+    void sampleOfUntracedCallsStartsATrace() {
         start(collector.endpoint(), "1000000");
         cluster.at("n1").register(instance("a", "service", "10.0.0.1", 80), "http://example.org/t#1");
         assertThatThrownBy(() -> cluster.at("n1").discover("nobody")).isInstanceOf(NoPeersAvailable.class);
@@ -198,7 +198,7 @@ class TracingTest {
     }
 
     @Test
-    void aCollectorThatIsAwayCostsNothingButSpans() {
+    void unavailableCollectorOnlyLosesSpans() {
         start("http://127.0.0.1:9/v1/traces", "1000000");
         cluster.at("n1").register(instance("a", "service", "10.0.0.1", 80), tags().toArray(String[]::new));
         for (int i = 0; i < 500; i++) {
@@ -207,7 +207,7 @@ class TracingTest {
     }
 
     @Test
-    void zipkinIsSentSpansInItsOwnForm() {
+    void zipkinReceivesSpansInItsFormat() {
         String endpoint = collector.endpoint().replace("/v1/traces", "/api/v2/spans");
         cluster = new TestingCluster(folder, 1, Map.of("trace.endpoint", endpoint));
         cluster.start("n1");

@@ -82,7 +82,7 @@ final class VersionsTest {
     }
 
     @Test
-    void nodeDoesNotStartWhereASeedIsOfAnotherVersion() {
+    void nodeDoesNotStartIfASeedHasAnotherVersion() {
         try (LaterNode later = new LaterNode();
                 GossipingNodes nodes = new GossipingNodes(folder)) {
             assertThatThrownBy(() -> nodes.start("a", later.address()))
@@ -93,7 +93,7 @@ final class VersionsTest {
 
     /** It would form its own cluster and report to callers that nothing is registered. */
     @Test
-    void nodeDoesNotStartAloneWhereMembersThatItRemembersAreOfAnotherVersion() throws IOException {
+    void nodeDoesNotStartAloneIfPersistedMembersHaveAnotherVersion() throws IOException {
         try (LaterNode later = new LaterNode();
                 GossipingNodes nodes = new GossipingNodes(folder)) {
             Path data = Files.createDirectories(folder.resolve("a"));

@@ -170,7 +170,7 @@ class WatchTest {
     }
 
     @Test
-    void readerThatIsTooFarBehindBeginsAnew() {
+    void readerTooFarBehindIsReset() {
         start(1, 1);
         register("n1", "i", EX + "a");
         Copy copy = new Copy();
@@ -268,7 +268,7 @@ class WatchTest {
 
     @ParameterizedTest
     @CsvSource({"1,1", "1,3"})
-    void meaningIsWatched(int replicas, int nodes) throws Exception {
+    void semanticQueriesAreWatched(int replicas, int nodes) throws Exception {
         start(replicas, nodes);
         String other = "n" + nodes;
         register("n1", "book", EX + "Book");
@@ -315,7 +315,7 @@ class WatchTest {
     }
 
     @Test
-    void moreQuestionsOrReadersThanTheMostAreRefused() throws Exception {
+    void subscriptionsAndWatchersAboveTheLimitAreRejected() throws Exception {
         start(1, 1, Map.of("watch.targets", "2", "watch.readers", "3"));
         String token = watchTags("n1", null, 0, "a").getToken();
         watchTags("n1", null, 0, "b");
@@ -349,7 +349,7 @@ class WatchTest {
 
     /** Long polls from callers or other nodes must not delay shutdown for the whole drain time. */
     @Test
-    void nodeThatStopsTellsThoseWhoWaitForChangesAtOnce() throws Exception {
+    void stoppingNodeEndsLongPollsImmediately() throws Exception {
         start(1, 3, Map.of("node.drain", "60s"));
         String token = watchTags("n2", null, 0, "a").getToken();
         CatalogQuery catalog = new CatalogQuery()
@@ -368,7 +368,7 @@ class WatchTest {
     }
 
     @Test
-    void whatCannotBeWatchedIsRefused() {
+    void invalidWatchIsRejected() {
         start(1, 1);
         List<WatchQuery> wrong = new ArrayList<>();
         wrong.add(new WatchQuery(WatchTarget.serviceTags(List.of())));

@@ -52,7 +52,7 @@ class OntologyRepositoryTest {
     }
 
     @Test
-    void shelfThatCannotTellWhatItHoldsSaysSoAtOnce() {
+    void unreadableRepositoryFailsImmediately() {
         OntologyRepository shelf = shelf(List.of(), false);
         assertThatThrownBy(shelf::load)
                 .isInstanceOf(UncheckedIOException.class)
@@ -61,7 +61,7 @@ class OntologyRepositoryTest {
     }
 
     @Test
-    void documentThatCannotBeReadIsLeftOutAndTheOthersAreInForce() {
+    void unreadableDocumentIsSkippedAndTheOthersLoad() {
         OntologyHead there = head("http://example.org/there");
         OntologyRepository shelf = shelf(List.of(head("http://example.org/gone"), there), true);
         assertThat(shelf.load().toCompletableFuture()).isCompleted();

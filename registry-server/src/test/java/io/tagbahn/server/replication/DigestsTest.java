@@ -73,7 +73,7 @@ class DigestsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void noWriteLeavesThemBehind(long seed) {
+    void digestsStayCurrentAfterEveryWrite(long seed) {
         Random random = new Random(seed);
         Instance instance = instance((int) seed).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
         int bucket = Buckets.of(instance.id());
@@ -144,7 +144,7 @@ class DigestsTest {
     }
 
     @Test
-    void writesHaveNoEntryOfTheirNeighboursReadAgain() {
+    void writesDoNotRereadNeighbouringEntries() {
         int bucket = Buckets.of(instance(1).id());
         List<Instance> neighbours = IntStream.iterate(1, i -> i + 1)
                 .mapToObj(DigestsTest::instance)
@@ -174,7 +174,7 @@ class DigestsTest {
     }
 
     @Test
-    void heartbeatsHaveNoEntryReadAgain() {
+    void heartbeatsRereadNoEntries() {
         Instance instance = instance(1);
         store.apply(new Change.RecordCopy(instance, List.of("s"), 1, 9_000, 9_000, StatusOverride.NONE, 0), at(0));
         digests.refresh(store, Buckets.of(instance.id()), at(0));

@@ -51,7 +51,7 @@ class HintsTest {
     }
 
     @Test
-    void deregistrationStandsOverItsOwnGeneration() {
+    void deregistrationWinsOverItsOwnGeneration() {
         hints.add("n", removal("a", 7), 0);
         hints.add("n", record("a", 7, 1), 1);
 
@@ -59,7 +59,7 @@ class HintsTest {
     }
 
     @Test
-    void laterPartOfAGenerationStandsInWhateverOrderCallsEnd() {
+    void laterPartOfAGenerationWinsInAnyCompletionOrder() {
         hints.add("n", record("a", 7, 9), 0);
         hints.add("n", record("a", 7, 4), 1);
 
@@ -67,7 +67,7 @@ class HintsTest {
     }
 
     @Test
-    void leaseGoesOnWhileAHintWaits() {
+    void leaseKeepsRunningWhileAHintWaits() {
         hints.add("n", record("a", 1, 1), 0);
 
         Change.RecordCopy sent =
@@ -76,7 +76,7 @@ class HintsTest {
     }
 
     @Test
-    void oldestGiveWayWhereThereAreTooManyOrTheyAreTooLong() {
+    void countAndSizeLimitsDropTheOldestHints() {
         for (int i = 0; i < 5; i++) {
             hints.add("n", record("i" + i, 1, 1), 0);
         }
@@ -89,7 +89,7 @@ class HintsTest {
     }
 
     @Test
-    void changesThatWaitedTooLongAreLeftToComparison() {
+    void expiredHintsAreLeftToAntiEntropy() {
         hints.add("n", record("a", 1, 1), 0);
         hints.add("m", record("b", 1, 1), 0);
         hints.keepOnly(Set.of("n"));

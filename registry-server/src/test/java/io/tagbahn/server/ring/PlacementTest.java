@@ -38,7 +38,7 @@ class PlacementTest {
     }
 
     @Test
-    void ownersAreDifferentAndAsManyAsThereAreMembers() {
+    void ownersAreDistinctAndLimitedByTheMemberCount() {
         for (int count = 1; count <= 6; count++) {
             Placement placement = new Placement(Ring.of(RingTest.members(count)), 4);
             for (int i = 0; i < 500; i++) {
@@ -51,7 +51,7 @@ class PlacementTest {
     }
 
     @Test
-    void ownersStandInDifferentZonesAsLongAsThereAreZones() {
+    void ownersAreInDifferentZonesWhenPossible() {
         Placement three = new Placement(zoned(4, 4, 1), 3);
         Placement two = new Placement(zoned(5, 2), 4);
         for (int i = 0; i < 1_000; i++) {
@@ -85,7 +85,7 @@ class PlacementTest {
     }
 
     @Test
-    void whereOneLeavesOnlyItsKeysGetAnotherOwner() {
+    void leaveMovesOnlyTheLeavingMembersKeys() {
         Placement before = new Placement(Ring.of(RingTest.members(12)), 3);
         Placement after = new Placement(before.ring().without("node-4"), 3);
         for (int i = 0; i < 2_000; i++) {
@@ -120,7 +120,7 @@ class PlacementTest {
     }
 
     @Test
-    void whereEveryMemberOwnsEverythingThePreferredOneIsTheCover() {
+    void preferredMemberIsTheCoverIfAllOwnEverything() {
         Placement placement = new Placement(Ring.of(RingTest.members(3)), 3);
         Set<String> all = Set.of("node-0", "node-1", "node-2");
         assertThat(placement.cover(all, Collections.singleton("node-2"))).containsExactly("node-2");

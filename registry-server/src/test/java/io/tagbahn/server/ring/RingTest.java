@@ -61,7 +61,7 @@ class RingTest {
 
     /** Two nodes own points with equal hashes. */
     @Test
-    void pointsThatCoincideAreOrderedByIdAndOutliveEachOther() {
+    void collidingPointsAreOrderedByIdAndSurviveEachOthersRemoval() {
         // The second name's suffix is derived from the first name's hash, so all their points coincide.
         RingMember first = new RingMember("node-one", Optional.empty(), RingMember.WEIGHT_DEFAULT);
         RingMember second = new RingMember("o064\u7107\u5a75\u625e\u5880", Optional.empty(), RingMember.WEIGHT_DEFAULT);
@@ -86,7 +86,7 @@ class RingTest {
     }
 
     @Test
-    void theCircleClosesAfterTheLastPoint() {
+    void ringWrapsAfterTheLastPoint() {
         Ring ring = Ring.ofPoints(Map.of("a", new long[] {10}, "b", new long[] {-10}));
         // As unsigned numbers, -10 is nearly the highest.
         assertThat(ring.memberAt(ring.holder(ring.firstPoint(10))).id()).isEqualTo("a");
@@ -95,7 +95,7 @@ class RingTest {
     }
 
     @Test
-    void oneThatJoinsTakesItsShareFromTheOthersAndNothingElseMoves() {
+    void joinMovesOnlyTheNewMembersShare() {
         for (int count : new int[] {10, 100}) {
             Ring before = Ring.of(members(count));
             Ring after = before.with(member(count));
@@ -115,7 +115,7 @@ class RingTest {
     }
 
     @Test
-    void oneThatLeavesGivesUpItsShareAndNothingElseMoves() {
+    void leaveMovesOnlyTheLeavingMembersShare() {
         Ring before = Ring.of(members(20));
         Ring after = before.without("node-7");
         for (int i = 0; i < KEYS; i++) {

@@ -46,7 +46,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void nothingOfThePacketShows() {
+    void ciphertextDoesNotRevealThePlaintext() {
         byte[] sealed = of("c", first).seal(new byte[200]);
         int zeros = 0;
         for (byte each : sealed) {
@@ -67,7 +67,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void changedKeysHoldFromTheNextPacketOn() {
+    void changedKeysApplyFromTheNextPacket() {
         List<SecretKey> ring = new ArrayList<>(List.of(first));
         AesGcmPackets sender = new AesGcmPackets(() -> ring, "c", random, () -> 0);
         AesGcmPackets receiver = of("c", second);
@@ -84,7 +84,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void packetIsTakenOnce() {
+    void packetIsAcceptedOnce() {
         AesGcmPackets receiver = of("c", first);
         byte[] sealed = of("c", first).seal(PACKET);
         assertThat(receiver.open(sealed)).isPresent();
@@ -93,7 +93,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void anyChangedByteSpoilsIt() {
+    void anyChangedByteInvalidatesThePacket() {
         AesGcmPackets receiver = of("c", first);
         byte[] sealed = of("c", first).seal(PACKET);
         for (int i = 0; i < sealed.length; i++) {
@@ -105,7 +105,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void whatIsNoSealedPacketIsDroppedAndCounted() {
+    void unencryptedPacketIsDroppedAndCounted() {
         AesGcmPackets receiver = of("c", first);
         byte[] sealed = of("c", first).seal(PACKET);
         for (int length = 0; length < sealed.length; length++) {
@@ -129,7 +129,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void nonceNeverComesAgainAlsoWhenTheCounterIsUsedUp() {
+    void nonceIsNeverReusedEvenAfterCounterOverflow() {
         AesGcmPackets sender = new AesGcmPackets(() -> List.of(first), "c", random, () -> 0, 0xFFFF_FFFFL - 500);
         AesGcmPackets receiver = of("c", first);
         Set<String> nonces = new HashSet<>();
@@ -143,7 +143,7 @@ final class AesGcmPacketsTest {
     }
 
     @Test
-    void largestPacketOfMembershipFitsADatagramOfThisSize() {
+    void largestGossipPacketFitsADatagram() {
         AesGcmPackets sender = of("c", first);
         int largest = 1_400 - sender.overheadBytes();
         assertThat(sender.seal(new byte[largest])).hasSize(1_400);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CertifiedNameTest {
 
     @Test
-    void saysWhichNodeOfWhichCluster() {
+    void identifiesTheNodeAndCluster() {
         CertifiedName name = new CertifiedName("books & more/é", Optional.of("node-1"));
         assertThat(name.uri()).isEqualTo("tagbahn:books%20%26%20more%2F%C3%A9/node-1");
         assertThat(CertifiedName.parse(name.uri())).contains(name);
@@ -20,7 +20,7 @@ final class CertifiedNameTest {
     }
 
     @Test
-    void mayStandForAnyNode() {
+    void wildcardMatchesAnyNode() {
         CertifiedName name = new CertifiedName("books", Optional.empty());
         assertThat(name.uri()).isEqualTo("tagbahn:books/*");
         assertThat(CertifiedName.parse(name.uri())).contains(name);
@@ -38,7 +38,7 @@ final class CertifiedNameTest {
                 "http://books/a",
                 "tagbahn:%zz/a"
             })
-    void otherUrisAreNone(String uri) {
+    void otherUrisAreNotCertifiedNames(String uri) {
         assertThat(CertifiedName.parse(uri)).isEmpty();
     }
 }

@@ -39,7 +39,7 @@ final class KeyFolderTest {
     }
 
     @Test
-    void keysAreThereForTheNodesThatWereNamed() throws Exception {
+    void keysAreCreatedForTheNamedNodes() throws Exception {
         NodeKeys read = NodeKeys.read(opened().of("a"), "books", "a");
         assertThat(read.name()).isEqualTo(new CertifiedName("books", Optional.of("a")));
         assertThat(read.packets()).hasSize(1);
@@ -53,7 +53,7 @@ final class KeyFolderTest {
     }
 
     @Test
-    void filesAreTheirOwnersAlone() throws IOException {
+    void filesAreAccessibleOnlyToTheirOwner() throws IOException {
         try (Stream<Path> all = Files.walk(keys)) {
             for (Path each : all.toList()) {
                 if (Files.isDirectory(each)) {
@@ -70,7 +70,7 @@ final class KeyFolderTest {
     }
 
     @Test
-    void whatIsHandedOutDoesNotHoldTheKeyOfTheAuthority() throws IOException {
+    void nodeFoldersDoNotContainTheAuthorityKey() throws IOException {
         try (Stream<Path> files = Files.list(keys.resolve("nodes").resolve("a"))) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrderElementsOf(NodeKeys.FILES);
@@ -78,14 +78,14 @@ final class KeyFolderTest {
     }
 
     @Test
-    void keysAreNotMadeOverOthersNorFoundWhereNoneAre() {
+    void existingKeysAreNotOverwrittenAndMissingKeysAreReported() {
         assertThatThrownBy(() -> KeyFolder.create(keys, "books", List.of(), new SecureRandom()))
                 .isInstanceOf(FileAlreadyExistsException.class);
         assertThatThrownBy(() -> KeyFolder.open(folder, new SecureRandom())).isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
-    void rotationLeavesNothingOfTheOldKeysInThreeSteps() throws Exception {
+    void threeStepRotationRemovesTheOldKeys() throws Exception {
         NodeKeys before = read();
         assertThat(opened().rotate()).isEqualTo(KeyFolder.Step.ADDED);
         NodeKeys added = read();
@@ -111,7 +111,7 @@ final class KeyFolderTest {
     }
 
     @Test
-    void directoryThatIsNotTheNodesIsRefusedWithItsReason() throws Exception {
+    void wrongDirectoryIsRejectedWithAReason() throws Exception {
         Path mine = opened().of("a");
         assertRefused(mine, "books", "b", "is for node a");
         assertRefused(mine, "music", "a", "is for cluster 'books'");
@@ -148,7 +148,7 @@ final class KeyFolderTest {
     }
 
     @Test
-    void keysThatAreReplacedByBadOnesStay() throws Exception {
+    void invalidReplacementKeepsTheCurrentKeys() throws Exception {
         Path mine = opened().of("a");
         try (ClusterKeys held = ClusterKeys.open(mine, "books", "a", InstantSource.system())) {
             var before = held.packetKeys();

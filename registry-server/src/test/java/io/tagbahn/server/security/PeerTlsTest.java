@@ -140,7 +140,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void messagesOfAllSizesPassManyAtATime() throws Exception {
+    void concurrentMessagesOfAllSizesPass() throws Exception {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         RpcClient client = client(server, Optional.of(keys("one", "books", "b").connecting(Optional.of("a"))));
         long seed = 3;
@@ -161,7 +161,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void strangersAreRefusedByEitherSide() {
+    void untrustedPeersAreRejectedByEitherSide() {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         assertFails(client(server, Optional.of(keys("two", "books", "b").connecting(Optional.empty()))), "path");
         awaitCloses(server, CloseReason.TLS_FAILED, 1);
@@ -193,7 +193,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void nodeThatIsNotTheOneMeantIsRefused() {
+    void nodeWithAnUnexpectedNameIsRejected() {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         RpcClient client = client(server, Optional.of(keys("one", "books", "b").connecting(Optional.of("c"))));
         assertFails(client, "tagbahn:books/a", "not for the expected node c");
@@ -215,7 +215,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void handshakeThatIsNotFinishedInTimeEnds() throws IOException {
+    void unfinishedHandshakeTimesOut() throws IOException {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         byte[] hello = hello();
         try (Socket silent = new Socket(
@@ -244,7 +244,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void helloThatComesByteByByteEndsInTimeToo() throws Exception {
+    void byteByByteHelloTimesOut() throws Exception {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         byte[] hello = hello();
         try (Socket slow =
@@ -298,7 +298,7 @@ final class PeerTlsTest {
     }
 
     @Test
-    void connectionsAboveTheLimitAreClosedAndThoseOpenGoOn() throws Exception {
+    void connectionsAboveTheLimitAreClosedAndOpenOnesContinue() throws Exception {
         RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
         RpcClient client = client(server, Optional.of(keys("one", "books", "b").connecting(Optional.of("a"))));
         assertThat(ask(client, new byte[] {1})).hasSize(1);

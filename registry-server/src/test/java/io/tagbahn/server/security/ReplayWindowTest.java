@@ -13,7 +13,7 @@ final class ReplayWindowTest {
     private final ReplayWindow window = new ReplayWindow();
 
     @Test
-    void numberIsTakenOnce() {
+    void sequenceNumberIsAcceptedOnce() {
         assertThat(window.take(7, 0)).isTrue();
         assertThat(window.take(7, 0)).isFalse();
         assertThat(window.take(7, 1)).isTrue();
@@ -28,7 +28,7 @@ final class ReplayWindowTest {
     }
 
     @Test
-    void agreesWithASetOfAllNumbersTakenWhateverTheOrder() {
+    void matchesASetModelInAnyOrder() {
         long seed = 4;
         SplittableRandom random = new SplittableRandom(seed);
         Set<Long> taken = new HashSet<>();
@@ -47,7 +47,7 @@ final class ReplayWindowTest {
     }
 
     @Test
-    void sendersThatWereNotHeardForLongestAreForgotten() {
+    void longestIdleSendersAreEvicted() {
         for (long sender = 0; sender < ReplayWindow.SENDERS_MAX; sender++) {
             window.take(sender, 1);
         }

@@ -106,7 +106,7 @@ class OntologyServiceTest {
     }
 
     @Test
-    void changeWhoseTurnComesPastItsDeadlineHasNoEffect() throws Exception {
+    void changeDequeuedAfterItsDeadlineHasNoEffect() throws Exception {
         CompletionStage<OntologyReceipt> late = put(IRI, "a");
         pass(DEADLINE);
         held.complete(null);
@@ -118,7 +118,7 @@ class OntologyServiceTest {
     }
 
     @Test
-    void versionIsOfTheMomentAtWhichAChangeWasAdmitted() throws Exception {
+    void versionIsTheAdmissionTime() throws Exception {
         long admitted = clock.millis();
         CompletionStage<OntologyReceipt> put = put(IRI, "a");
         pass(DEADLINE.dividedBy(2));
@@ -127,7 +127,7 @@ class OntologyServiceTest {
     }
 
     @Test
-    void ofTwoChangesOfOneMomentTheLaterOneStands() throws Exception {
+    void laterOfTwoSimultaneousChangesWins() throws Exception {
         CompletionStage<OntologyReceipt> one = put(IRI, "a");
         CompletionStage<OntologyReceipt> other = put(IRI, "b");
         held.complete(null);
@@ -139,7 +139,7 @@ class OntologyServiceTest {
     }
 
     @Test
-    void documentsThatAreWorkedOnAreFew() throws Exception {
+    void documentsInProgressAreBounded() throws Exception {
         CompletionStage<OntologyReceipt> one = put(IRI, "a");
         CompletionStage<OntologyReceipt> two = put(new Iri("http://example.org/p"), "a");
         assertThat(failure(put(new Iri("http://example.org/q"), "a")))

@@ -117,7 +117,7 @@ class RegistryServiceTest {
     }
 
     @Test
-    void nodeThatIsNotReadySaysSoToEverythingButStatus() throws Exception {
+    void notReadyNodeRejectsEverythingButStatus() throws Exception {
         List<Supplier<CompletionStage<?>>> calls = List.of(
                 () -> service.register(request("i"), CallContext.NONE),
                 () -> service.heartbeat(List.of(), CallContext.NONE),
@@ -151,14 +151,14 @@ class RegistryServiceTest {
     }
 
     @Test
-    void deadlineCenturiesAwayIsADeadline() throws Exception {
+    void deadlineCenturiesAwayIsAccepted() throws Exception {
         CallContext patient = CallContext.NONE.withDeadline(Duration.ofMillis(Long.MAX_VALUE));
 
         assertThat(get(service.register(request("i"), patient)).instanceId()).hasToString("i");
     }
 
     @Test
-    void cursorIsGoodAlsoWhenItsEntryIsGone() throws Exception {
+    void cursorStaysValidAfterItsEntryIsRemoved() throws Exception {
         get(service.register(request("i", "a", "b", "c", "d", "e", "f", "g", "h", "k", "l", "m"), CallContext.NONE));
         NamesPage first = get(discovery.serviceNames(names(Optional.empty()), CallContext.NONE));
         assertThat(first.names()).hasSize(10).endsWith("l");
@@ -170,7 +170,7 @@ class RegistryServiceTest {
     }
 
     @Test
-    void cursorThatNoNodeHasMadeIsRefused() throws Exception {
+    void invalidCursorIsRejected() throws Exception {
         for (String cursor : List.of("x", "1.*", "2.YQ", "1._w", "1." + "YQ".repeat(20_000))) {
             CompletionStage<NamesPage> page = discovery.serviceNames(names(Optional.of(cursor)), CallContext.NONE);
             assertThat(failure(page))
@@ -182,7 +182,7 @@ class RegistryServiceTest {
     }
 
     @Test
-    void operatorsWordIsAnsweredWhenItIsKept() throws Exception {
+    void statusOverrideIsAcknowledgedOncePersisted() throws Exception {
         get(service.register(request("i"), CallContext.NONE));
         kept = new CompletableFuture<>();
         CompletionStage<Void> set =

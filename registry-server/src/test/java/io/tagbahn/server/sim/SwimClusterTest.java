@@ -102,7 +102,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void memberThatWakesAfterFiveSecondsBuriesNoHealthyOne(long seed) {
+    void memberPausedForFiveSecondsDeclaresNoHealthyMemberDead(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         for (int trial = 0; trial < 10; trial++) {
             cluster.forgetSeen();
@@ -118,7 +118,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void memberFrozenInBurstsBuriesNoHealthyOne(long seed) {
+    void memberFrozenInBurstsDeclaresNoHealthyMemberDead(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         SimProcess frozen = cluster.node(2);
         for (int burst = 0; burst < 60; burst++) {
@@ -206,7 +206,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void halvesPartedForAMinuteMergeWithinFifteenSeconds(long seed) {
+    void oneMinutePartitionHealsWithinFifteenSeconds(long seed) {
         for (int size : new int[] {2, 5, 12}) {
             SwimCluster cluster = SwimCluster.converged(seed, size);
             for (int i = size / 2; i < size; i++) {
@@ -234,7 +234,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void nodesThatCannotReachEachOtherLiveAsLongAsAThirdVouches(long seed) {
+    void mutuallyUnreachableNodesStayAliveThroughAThird(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 3);
         cluster.network().cut(SwimCluster.address(0), SwimCluster.address(2));
         cluster.time().run(Duration.ofMinutes(2));
@@ -331,7 +331,7 @@ class SwimClusterTest {
     /** The others declared it dead at a higher incarnation than it restarts with. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void restartWithALowIncarnationIsTakenBack(long seed) {
+    void restartWithALowIncarnationIsReadmitted(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         for (int i = 0; i < 5; i++) {
             cluster.node(3).pause(Duration.ofSeconds(4));
@@ -379,7 +379,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void sameIdAtAnotherAddressIsTakenUpWhenTheOldOneIsDead(long seed) {
+    void sameIdAtANewAddressIsAcceptedOnceTheOldOneIsDead(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         cluster.node(2).crash();
         cluster.start("n2", SwimCluster.address(77), cluster.disk(2), 0);
@@ -391,7 +391,7 @@ class SwimClusterTest {
     /** Two nodes that restart together can reach each other, but neither has the cluster's state. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void thoseThatComeBackTogetherDoNotTakeEachOtherForTheCluster(long seed) {
+    void nodesRestartedTogetherDoNotMistakeEachOtherForTheCluster(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         for (int trial = 0; trial < 10; trial++) {
             List<Integer> back = List.of(trial % 5, (trial + 1) % 5);
@@ -414,7 +414,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void whereAllHaveStoppedThoseThatComeBackAreTheCluster(long seed) {
+    void restartedNodesFormTheClusterAfterAFullStop(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         for (int number = 0; number < 5; number++) {
             cluster.node(number).crash();
@@ -427,7 +427,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void thoseThatWaitForHostsThatAreGoneDoSoForAFewSecondsOnly(long seed) {
+    void waitForVanishedHostsLastsOnlySeconds(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 5);
         for (int number = 0; number < 5; number++) {
             cluster.node(number).vanish();
@@ -447,7 +447,7 @@ class SwimClusterTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void newOnesThatHaveEachOtherForSeedsAreACluster(long seed) {
+    void newNodesThatSeedEachOtherFormACluster(long seed) {
         SwimCluster cluster = new SwimCluster(seed);
         cluster.start(0, 1, 2);
         cluster.start(1, 0, 2);
@@ -491,7 +491,7 @@ class SwimClusterTest {
     /** An id is reused in one half of a partition while its holder lives in the other. One of the two steps down. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void whenHalvesWithOneIdMeetOneHolderStepsDown(long seed) {
+    void duplicateIdAfterAPartitionMakesOneHolderStepDown(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 6);
         SimProcess first = cluster.node(5);
         for (int i = 3; i < 6; i++) {
@@ -519,7 +519,7 @@ class SwimClusterTest {
     /** After a period of random faults, all live nodes agree. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void afterAnyFaultsAllThatLiveAgree(long seed) {
+    void liveNodesAgreeAfterAnyFaults(long seed) {
         SwimCluster cluster = SwimCluster.converged(seed, 9);
         for (int i = 0; i < 60; i++) {
             fault(cluster);

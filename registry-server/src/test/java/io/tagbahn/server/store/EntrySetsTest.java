@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class EntrySetsTest {
 
     @Test
-    void entriesThatPostingsHoldAreHeldOnce() {
+    void postedEntriesAreStoredOnce() {
         String[] shared = {"urn:b", "urn:d"};
         List<String> entries = List.of("urn:a", "urn:".concat("b"), "urn:c", "urn:d");
         String[] sharing = EntrySets.sharing(entries, shared);
@@ -20,7 +20,7 @@ class EntrySetsTest {
     }
 
     @Test
-    void whatIsPostedAndNotRecordedIsNoRecord() {
+    void postingsWithoutARecordAreNotARecord() {
         assertThatThrownBy(() -> EntrySets.sharing(List.of("urn:a"), new String[] {"urn:b"}))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("urn:b");

@@ -23,7 +23,7 @@ class LeaseHeapTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void leasesEndInTheOrderOfTheirEnds(long seed) {
+    void leasesExpireInDeadlineOrder(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LeaseHeap leases = new LeaseHeap();
         List<StoredInstance> held = new ArrayList<>();

@@ -26,7 +26,7 @@ class NameIndexTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void holdsWhatASortedSetHolds(long seed) {
+    void behavesLikeASortedSet(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         TreeSet<String> expected = new TreeSet<>(Utf8.ORDER);
         NameIndex index = NameIndex.EMPTY;
@@ -77,7 +77,7 @@ class NameIndexTest {
     }
 
     @Test
-    void prefixIsARangeOfTheOrder() {
+    void prefixSelectsAContiguousRange() {
         NameIndex index = NameIndex.EMPTY.plus(List.of("a", "ab", "abc", "abd", "ac", "b"));
 
         assertThat(from(index, "ab", Optional.empty())).containsExactly("ab", "abc", "abd");

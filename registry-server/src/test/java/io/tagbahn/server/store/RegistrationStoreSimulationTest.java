@@ -64,7 +64,7 @@ class RegistrationStoreSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void everyAnswerIsTheModels(long seed) {
+    void everyResultMatchesTheModel(long seed) {
         random = new SplittableRandom(seed);
         RegistrationStore store =
                 new RegistrationStore(NodeConfig.defaults().limits().store(), TERMS);

@@ -83,7 +83,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void entriesThatNoMessageWouldHoldAreRefused() {
+    void entriesTooLargeForAMessageAreRejected() {
         assertThatThrownBy(() -> store.register(request("i", "s", "a".repeat(20)), START))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContaining("serviceTags")
@@ -108,7 +108,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void partsForWhichThereIsNoRoomAreRefused() {
+    void partsAboveCapacityAreRejected() {
         store.register(request("i", "s", "a", "b"), START);
         store.register(request("j", "t", "c", "d"), START);
         RegisterCommand third = request("k", "s");
@@ -199,7 +199,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void deregistrationThatComesFirstHoldsUpItsRegistration() {
+    void earlyDeregistrationBlocksItsRegistration() {
         store.deregister(new LeaseRef(new InstanceId("i"), 5), START);
 
         assertThatThrownBy(() -> store.register(with(request("i", "s"), 5), START))
@@ -227,7 +227,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void stricterWordHolds() {
+    void stricterStatusWins() {
         store.register(request("i", "s"), START);
         store.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, "", START);
         assertThat(peers("s")).isEmpty();
@@ -249,7 +249,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void operatorsWordIsForgottenSomeTimeAfterTheInstanceWasLastSeen() {
+    void statusOverrideExpiresAfterTheInstanceWasLastSeen() {
         store.register(request("i", "s"), START);
         store.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, "", START);
         store.tick(at(Duration.ofDays(8))); // the lease expires only now, so the instance existed until this point
@@ -261,7 +261,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void restoredWordHoldsAndCountsFromTheRestart() {
+    void restoredOverrideAppliesAndAgesFromTheRestart() {
         OperatorStatus word =
                 new OperatorStatus(new InstanceId("i"), InstanceStatus.DRAINING, "why", 1, OptionalLong.empty());
         store.restore(List.of(word), START);
@@ -303,7 +303,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void replacementThatFitsIsTakenAtTheLimitOfEntries() {
+    void replacementThatFitsIsAcceptedAtTheEntryLimit() {
         store.register(request("i", "s", "a", "b"), START);
         store.register(request("j", "s", "c", "d"), START);
         store.register(request("k", "s", "e"), START);
@@ -348,7 +348,7 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void manyLeasesThatEndAtOnceAreTakenOutInBatches() {
+    void massExpiryRunsInBatches() {
         RegistrationStore large = new RegistrationStore(
                 NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
         int count = RegistrationStore.EXPIRED_PER_TICK_MAX + 1;

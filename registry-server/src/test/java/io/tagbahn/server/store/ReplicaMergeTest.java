@@ -94,7 +94,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void ofTwoReplacementsOfOneGenerationTheSameOneStandsEverywhere() {
+    void sameReplacementOfOneGenerationWinsEverywhere() {
         Set<List<String>> stood = new HashSet<>();
         for (int i = 0; i < 20; i++) {
             RegistrationStore one = store();
@@ -113,7 +113,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void verdictOnAnAddressEndsWithItAlthoughWhoRegisteredAnewKnewOfNone() {
+    void verdictEndsWithItsAddressEvenIfTheNewRegistrationDidNotKnowIt() {
         Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
         store.apply(record(checked, 7, "urn:a"), NOW);
         assertThat(store.setVerdict(checked, true, "refused", NOW)).isPresent();
@@ -149,7 +149,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void failureThatAHomeWithoutTheRecordHasEndedIsFoundAgainWhateverItsClock() {
+    void failureClearedByAHomeWithoutTheRecordCanRecurDespiteClockSkew() {
         Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
         store.register(registration(checked), NOW);
         store.setVerdict(checked, true, "refused", NOW);
@@ -179,7 +179,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void partsThatGoBackToTheSameReplacementUnite() {
+    void partsOfTheSameReplacementMerge() {
         RegistrationStore other = store();
         store.register(command(RegisterMode.REPLACE, "urn:a"), NOW);
         other.apply(copy(store), NOW);
@@ -194,7 +194,7 @@ class ReplicaMergeTest {
 
     /** A node of a version without health checks forwards the instance without its check. */
     @Test
-    void ofOneGenerationTheFormWithACheckStandsOverThatWithout() {
+    void copyWithACheckWinsWithinAGeneration() {
         for (int port = 1; port <= 20; port++) {
             Change.RecordCopy without = record(port, 5, "urn:a");
             Instance checked = instance(port).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
@@ -238,7 +238,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void partsOfOneGenerationUnite() {
+    void partsOfOneGenerationMerge() {
         assertThat(apply(record(1, 5, "a"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
         assertThat(apply(record(1, 5, "b"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
 
@@ -255,7 +255,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void olderPostingsNeverStandOverNewerOnes() {
+    void olderPostingsNeverWinOverNewerOnes() {
         apply(posted(1, 5, "a", "b"));
 
         assertThat(apply(posted(1, 4, "c"))).isEqualTo(ApplyOutcome.Kind.STALE);
@@ -267,7 +267,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void postingsThatComeLateStayOutWhereTheNodeHasHeardThatItHasNone() {
+    void latePostingsAreIgnoredOnceTheNodeKnowsItHasNone() {
         assertThat(apply(posted(1, 7))).isEqualTo(ApplyOutcome.Kind.TAKEN);
         assertThat(apply(posted(1, 6, "b"))).isEqualTo(ApplyOutcome.Kind.STALE);
         assertThat(store.entryCount()).isZero();
@@ -275,7 +275,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void homeSaysWhichEntriesItsRecordLost() {
+    void homeReportsWhichEntriesItsRecordLost() {
         apply(record(1, 5, "a", "b"));
 
         assertThat(store.apply(record(1, 6, "b", "c"), NOW).removed()).containsExactly("a");
@@ -285,7 +285,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void deregistrationStandsAndTheEndOfALeaseGivesWayToAHomeWhereItGoesOn() {
+    void deregistrationWinsButExpiryYieldsToALiveLease() {
         apply(new Change.Removal(ID, 5, false));
         assertThat(apply(record(1, 5, "a"))).isEqualTo(ApplyOutcome.Kind.GONE);
         assertThat(apply(record(1, 6, "a"))).isEqualTo(ApplyOutcome.Kind.TAKEN);
@@ -298,7 +298,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void newerWordHoldsWhateverCopyItComesWith() {
+    void newerStatusOverrideWinsFromAnyCopy() {
         StatusOverride word = new StatusOverride(InstanceStatus.DRAINING, "why", 7);
         apply(record(1, 5, "a"));
         apply(new Change.PostedCopy(instance(1), List.of("a"), 4, word, 0));
@@ -314,7 +314,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void ownedEntriesAlonePostARecord() {
+    void onlyOwnedEntriesArePosted() {
         store.own("a"::equals, true);
         apply(record(1, 5, "a", "b"));
 
@@ -329,7 +329,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void leaseIsToldOfBeforeItEndsAndProlongedWhereItGoesOn() {
+    void leaseIsReportedBeforeExpiryAndExtendedIfStillLive() {
         store.own(entry -> true, true);
         apply(record(1, 5, "a"));
         Now end = new Now(LEASE * 1_000_000L, NOW.epochMillis() + LEASE);
@@ -346,7 +346,7 @@ class ReplicaMergeTest {
     }
 
     @Test
-    void copiesForWhichThereIsNoRoomAreRefusedAndChangeNothing() {
+    void copiesAboveCapacityAreRejectedAndChangeNothing() {
         RegistrationStore small = new RegistrationStore(
                 new StoreLimits(10, 3, 10, 1_000, 10, 10), NodeConfig.defaults().lease());
         assertThat(small.apply(record(1, 5, "a", "b"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.TAKEN);

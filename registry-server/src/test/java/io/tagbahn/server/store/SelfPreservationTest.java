@@ -47,7 +47,7 @@ class SelfPreservationTest {
     }
 
     @Test
-    void fewLeasesEndAtTheirEnd() {
+    void fewLeasesExpireOnTime() {
         register(0, 30, 0);
         register(30, COUNT, 25);
 
@@ -56,7 +56,7 @@ class SelfPreservationTest {
     }
 
     @Test
-    void manyThatEndAtOnceAreHeldForTwoLeasesAndThenEnd() {
+    void massExpiryIsDelayedForTwoLeases() {
         register(0, 31, 0);
         register(31, COUNT, 25);
 
@@ -75,7 +75,7 @@ class SelfPreservationTest {
     }
 
     @Test
-    void holdingEndsAWindowAfterHeartbeatsHaveComeBack() {
+    void selfPreservationEndsOneWindowAfterHeartbeatsResume() {
         register(0, COUNT, 0);
         assertThat(store.tick(at(30)).expired()).isZero();
 

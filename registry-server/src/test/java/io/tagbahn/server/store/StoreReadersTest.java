@@ -54,7 +54,7 @@ class StoreReadersTest {
     }
 
     @Test
-    void pagesHoldEachLastingEntryExactlyOnceWhileOthersComeAndGo() throws Exception {
+    void pagesListEachStableEntryOnceDuringChanges() throws Exception {
         List<String> lasting = new ArrayList<>();
         for (int i = 0; i < LASTING; i++) {
             lasting.add("lasting-" + Integer.toString(i * 7919, 36));

@@ -31,7 +31,7 @@ class TombstonesTest {
     }
 
     @Test
-    void oldestGivesWayWhereTheRingIsFull() {
+    void fullRingEvictsTheOldest() {
         Tombstones tombstones = new Tombstones(3, 100);
         for (int i = 1; i <= 4; i++) {
             tombstones.put(id(i), i, i);
@@ -55,7 +55,7 @@ class TombstonesTest {
     }
 
     @Test
-    void handedOverOneIsForgottenAtItsOwnTime() {
+    void transferredTombstoneKeepsItsExpiry() {
         Tombstones tombstones = new Tombstones(10, 100_000_000);
         tombstones.put(id(1), 5, 0);
         tombstones.put(id(2), 7, false, 40, 0);
@@ -66,7 +66,7 @@ class TombstonesTest {
     }
 
     @Test
-    void allOfABucketAreListedWithWhatIsLeftOfTheirTime() {
+    void bucketListsAllTombstonesWithTheirRemainingTime() {
         Tombstones tombstones = new Tombstones(1_000, 100_000_000);
         Map<InstanceId, Tombstone> expected = new HashMap<>();
         for (int i = 0; i < 3_000; i++) {

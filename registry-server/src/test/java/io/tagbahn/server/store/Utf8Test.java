@@ -13,7 +13,7 @@ class Utf8Test {
     private static final int[] PLANES = {0x20, 0x7F, 0x80, 0x7FF, 0x800, 0xD7FF, 0xE000, 0xFFFD, 0x10000, 0x10FFFF};
 
     @Test
-    void orderAndLengthAreThoseOfTheBytes() {
+    void orderAndLengthMatchTheEncodedBytes() {
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 20_000; i++) {
             String a = text(random);

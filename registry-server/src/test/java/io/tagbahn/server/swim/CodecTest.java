@@ -72,13 +72,13 @@ class CodecTest {
     }
 
     @Test
-    void packetsComeBackAsTheyWere() {
+    void packetsRoundTrip() {
         assertThat(PacketCodec.decode(packet(MESSAGES))).contains(new Packet("cluster", "sender", MESSAGES));
         assertThat(PacketCodec.decode(packet(List.of()))).contains(new Packet("cluster", "sender", List.of()));
     }
 
     @Test
-    void streamMessagesComeBackAsTheyWere() {
+    void streamMessagesRoundTrip() {
         for (StreamMessage message : STREAM_MESSAGES) {
             assertThat(StreamCodec.decode(StreamCodec.encode(message))).contains(message);
         }
@@ -97,7 +97,7 @@ class CodecTest {
     }
 
     @Test
-    void whatANewerMemberSaysBesidesIsReadOver() {
+    void unknownDataFromANewerMemberIsSkipped() {
         byte[] ack = new WireWriter()
                 .field(1, 5)
                 .field(2, "b")
@@ -126,7 +126,7 @@ class CodecTest {
     }
 
     @Test
-    void boundsAreKept() {
+    void boundsAreEnforced() {
         WireWriter many = new WireWriter().raw(PacketCodec.header("cluster", "sender"));
         for (int i = 0; i <= CodecLimits.MESSAGES_MAX; i++) {
             many.raw(PacketCodec.encode(new Message.Nack(1)));

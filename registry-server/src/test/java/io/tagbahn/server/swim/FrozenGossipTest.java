@@ -29,7 +29,7 @@ class FrozenGossipTest {
 
     /** Each message must decode and encode as before. Append a line for each new kind of message. */
     @Test
-    void messagesOfMembersAreWhatTheyWere() throws IOException {
+    void gossipMessagesAreUnchanged() throws IOException {
         assertThat(CodecTest.samples().stream().map(HexFormat.of()::formatHex).toList())
                 .containsExactlyElementsOf(frozen());
         byte[] packet = HexFormat.of().parseHex(frozen().get(0));

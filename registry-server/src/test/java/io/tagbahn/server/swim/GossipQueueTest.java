@@ -27,7 +27,7 @@ class GossipQueueTest {
     }
 
     @Test
-    void thoseToldLeastOftenGoFirstAndOfThemTheLatest() {
+    void leastSentClaimsGoFirstAndNewestBreaksTies() {
         queue.put(left("a", 1));
         queue.take(1_000, 4);
         queue.put(left("b", 1));
@@ -36,7 +36,7 @@ class GossipQueueTest {
     }
 
     @Test
-    void aClaimIsToldAsOftenAsItShouldBe() {
+    void claimIsSentTheConfiguredNumberOfTimes() {
         queue.put(left("a", 1));
         for (int i = 0; i < 4; i++) {
             assertThat(queue.transmitCount("a", 4)).isEqualTo(i);
@@ -57,7 +57,7 @@ class GossipQueueTest {
     }
 
     @Test
-    void aFullQueueDropsWhatWasToldMostOften() {
+    void fullQueueDropsTheMostSentClaim() {
         queue.put(left("a", 1));
         List<byte[]> told = queue.take(1_000, 4);
         assertThat(told).hasSize(1);

@@ -39,7 +39,7 @@ class MemberTableTest {
     }
 
     @Test
-    void ofTheGoneOnlySoManyAreRemembered() {
+    void departedMembersAreBounded() {
         for (int i = 0; i < 5; i++) {
             placed("n" + i, 1_000 + i, MemberState.DEAD);
         }
@@ -48,7 +48,7 @@ class MemberTableTest {
     }
 
     @Test
-    void theDigestIsThatOfTheLiveMembersInAnyOrder() {
+    void digestCoversLiveMembersInAnyOrder() {
         Claim.Alive self = new Claim.Alive(node("self", 1), 1);
         placed("a", 2, MemberState.ALIVE);
         placed("b", 3, MemberState.SUSPECT);
@@ -62,7 +62,7 @@ class MemberTableTest {
     }
 
     @Test
-    void whoDiesLeavesTheAddressFree() {
+    void deadMemberFreesItsAddress() {
         MemberEntry entry = placed("a", 2, MemberState.ALIVE);
         assertThat(table.liveAt(entry.address())).contains(entry);
         entry.state = MemberState.DEAD;

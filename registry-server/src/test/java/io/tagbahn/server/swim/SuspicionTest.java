@@ -13,7 +13,7 @@ class SuspicionTest {
     }
 
     @Test
-    void withoutConfirmationTheLongestTimeHolds() {
+    void maximumTimeoutAppliesWithoutConfirmation() {
         assertThat(suspicion().deadlineNanos()).isEqualTo(13_000);
     }
 
@@ -28,7 +28,7 @@ class SuspicionTest {
     }
 
     @Test
-    void anAccuserCountsOnceAndNoMoreCountThanAreWanted() {
+    void eachAccuserCountsOnceUpToTheExpectedNumber() {
         Suspicion suspicion = suspicion();
         assertThat(suspicion.confirm("first")).isFalse();
         suspicion.confirm("second");
@@ -38,7 +38,7 @@ class SuspicionTest {
     }
 
     @Test
-    void oneThatWaitedAlreadyBringsTheShortestTime() {
+    void hastenGivesTheMinimumTimeout() {
         Suspicion suspicion = suspicion();
         suspicion.hasten();
         assertThat(suspicion.deadlineNanos()).isEqualTo(3_000);
@@ -53,14 +53,14 @@ class SuspicionTest {
     }
 
     @Test
-    void timeInWhichThisProcessWasStoppedIsGivenBack() {
+    void localPauseExtendsTheTimeout() {
         Suspicion suspicion = suspicion();
         suspicion.postpone(700);
         assertThat(suspicion.deadlineNanos()).isEqualTo(13_700);
     }
 
     @Test
-    void whereNobodyCanConfirmTheShortestTimeHolds() {
+    void minimumTimeoutAppliesIfNoMemberCanConfirm() {
         assertThat(new Suspicion("only", Evidence.SILENT, 0, 2_000, 12_000, 0).deadlineNanos())
                 .isEqualTo(2_000);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SwimConfigTest {
 
     @Test
-    void defaultsAreThoseOfTheDecision() {
+    void defaultsHaveTheDesignedValues() {
         SwimConfig config = SwimConfig.defaults("c");
         assertThat(config.cluster()).isEqualTo("c");
         assertThat(config.membersMax()).isEqualTo(4_096);
@@ -50,7 +50,7 @@ class SwimConfigTest {
     }
 
     @Test
-    void claimsAreToldMoreOftenInLargerClusters() {
+    void claimsAreSentMoreOftenInLargerClusters() {
         GossipConfig config = GossipConfig.DEFAULTS;
         assertThat(config.transmitsMax(1)).isEqualTo(4);
         assertThat(config.transmitsMax(9)).isEqualTo(4);

@@ -108,7 +108,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void aClaimOfDeathIsBelievedAfterTheShortestTime() {
+    void deathClaimIsAcceptedAfterTheMinimumTimeout() {
         hear("a", new Claim.Dead("b", 3, "a"));
         passTime(1_900, "a", "d");
         assertThat(stateOf("b")).isEqualTo(MemberState.SUSPECT);
@@ -117,7 +117,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void onlyMembersHeldAliveMayAccuse() {
+    void onlyLiveMembersMayAccuse() {
         hear("stranger", new Claim.Suspect("b", 3, "stranger", Evidence.SILENT));
         hear("b", new Claim.Suspect("b", 3, "b", Evidence.SILENT));
         assertThat(stateOf("b")).isEqualTo(MemberState.ALIVE);
@@ -159,7 +159,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void thatItWasHeldDeadIsBelievedOfThoseWhoSaySoOfThemselves() {
+    void ownDeathIsAcceptedOnlyFromFirstHandReports() {
         assertThat(hear("a", new Claim.Dead("self", 5, "b")))
                 .contains(new Effect.PersistIncarnation(6))
                 .doesNotContain(new Effect.TakenForDead());
@@ -176,7 +176,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void forgedDeathsAreDeniedAtOnceAndCostAFewQuestions() {
+    void forgedDeathsAreRefutedImmediatelyWithFewRequests() {
         List<Effect> effects = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             long incarnation = machine.member("self").orElseThrow().incarnation();
@@ -194,7 +194,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void memberThatCannotBeAskedNowIsAskedAgain() {
+    void unavailableMemberIsAskedAgain() {
         hear("a", new Claim.Dead("self", 5, "b"));
         long first = askedOfDeath("b", passTime(10, "a", "b", "d")).get(0);
         machine.failed(first, StreamFailure.OTHER, now);
@@ -204,7 +204,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void deathThatAListPushedHereTellsOfIsAskedForAndOneInAnAnswerIsBelieved() {
+    void deathInAPushedListIsVerifiedButOneInAResponseIsTrusted() {
         List<StateEntry> dead = List.of(new StateEntry(MemberTableTest.node("self", 1), 5, MemberState.DEAD));
         Claim.Alive a = new Claim.Alive(node("a"), 3);
         byte[] push = StreamCodec.encode(new StreamMessage.Push(CLUSTER, a, false, dead));
@@ -225,7 +225,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void memberSaysUpToWhichIncarnationItHasHeldAnotherDead() {
+    void memberReportsTheHighestIncarnationItDeclaredDead() {
         byte[] question = StreamCodec.encode(new StreamMessage.DeathQuery(CLUSTER, "b"));
         assertThat(replyTo(machine.accept(address("b"), question, now)))
                 .isEqualTo(new StreamMessage.DeathReply(CLUSTER, OptionalLong.empty()));
@@ -239,7 +239,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void whatItSaysNewOfItselfIsToldToEachMemberDirectly() {
+    void metadataChangeIsSentToEachMemberDirectly() {
         List<Effect> effects = machine.announce(Map.of("stage", "ready"), now);
         for (String id : List.of("a", "b", "d")) {
             assertThat(sentTo(id, effects))
@@ -251,7 +251,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void incarnationsThatCannotBeAreRefused() {
+    void impossibleIncarnationsAreRejected() {
         hear("a", new Claim.Dead("self", CodecLimits.INCARNATION_MAX, "a"));
         hear("a", new Claim.Suspect("b", 1L << 40, "a", Evidence.SILENT));
         hear("b", new Claim.Alive(node("b"), 1L << 40));
@@ -275,7 +275,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void whoLeavesIsGoneAtOnceAndOldGossipBringsNobodyBack() {
+    void leaveIsImmediateAndStaleGossipRevivesNobody() {
         List<Effect> effects = hear("a", new Claim.Left("b", 3));
         assertThat(effects)
                 .contains(new Effect.Changed(
@@ -296,7 +296,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void pingsForOthersGoOnlyToMembersAtTheirOwnAddresses() {
+    void indirectPingsGoOnlyToMembersAtTheirOwnAddresses() {
         HostPort elsewhere = HostPort.parse("192.0.2.1:53");
         assertThat(hear("a", new Message.PingReq(9, "stranger", elsewhere))).isEmpty();
         List<Effect> effects = hear("a", new Message.PingReq(9, "b", elsewhere));
@@ -307,7 +307,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void otherClustersAreNotListenedTo() {
+    void otherClustersAreIgnored() {
         assertThat(hearIn("other", "x", new Claim.Alive(node("x"), 1))).isEmpty();
         assertThat(machine.member("x")).isEmpty();
         byte[] request = StreamCodec.encode(new StreamMessage.Request("other", new Claim.Alive(node("x"), 1), true, 0));
@@ -343,7 +343,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void aFullListTakesUpNobodyElse() {
+    void fullMemberTableAdmitsNoNewMember() {
         SwimConfig usual = SwimConfig.defaults(CLUSTER);
         SwimMachine small = new SwimMachine(
                 new SwimConfig(
@@ -374,7 +374,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void oneThatWasStoppedTrustsItselfLessAndGivesSuspectsTheirTimeBack() {
+    void pausedNodeLowersItsHealthAndExtendsSuspicions() {
         hear("a", new Claim.Dead("b", 3, "a"));
         passTime(1_000, "a", "d");
         now += 10_000 * MILLI;
@@ -387,7 +387,7 @@ class SwimMachineTest {
     }
 
     @Test
-    void aLostLinkIsLookedIntoAtOnce() {
+    void lostLinkIsProbedImmediately() {
         machine.linkLost("d", now);
         List<Effect> effects = new ArrayList<>(machine.tick(now));
         assertThat(sentTo("d", effects)).anyMatch(message -> message instanceof Message.Ping);

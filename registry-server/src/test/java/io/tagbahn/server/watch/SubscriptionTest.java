@@ -17,7 +17,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void tokenThatNoAnswerHasTakesNoMemoryWhileItsReaderWaits() {
+    void unknownTokenUsesNoMemoryWhileItsReaderWaits() {
         String own = WatchAnswer.of(new LookupResult(List.of(List.of()), false, true, Set.of()))
                 .token();
         assertThat(reader(own).token).hasValue(own);

@@ -57,7 +57,7 @@ class WatchIndexTest {
     }
 
     @Test
-    void questionForEntriesIsConcernedByTheseOnly() {
+    void entryQueryIsAffectedOnlyByItsEntries() {
         WatchTarget ab = new WatchTarget.Entries(List.of("a", "b"));
         WatchTarget b = new WatchTarget.Entries(List.of("b"));
         index.add(ab);
@@ -69,7 +69,7 @@ class WatchIndexTest {
     }
 
     @Test
-    void questionByMeaningIsConcernedByTagsThatMatchIt() {
+    void semanticQueryIsAffectedByMatchingTags() {
         WatchTarget.Semantic works = meant(NS + "Work", MatchMode.SPECIALISE);
         WatchTarget.Semantic horror = meant("<" + NS + "Book> <" + NS + "genre> *", MatchMode.COVER);
         index.add(works);
@@ -86,7 +86,7 @@ class WatchIndexTest {
 
     /** For any axioms, every matching tag must find a watch that is indexed under one term. */
     @Test
-    void concernedAreExactlyThoseThatSomeChangedTagMatches() {
+    void affectedQueriesAreExactlyThoseMatchingAChangedTag() {
         long seed = 25;
         Random random = new Random(seed);
         for (int round = 0; round < 60; round++) {

@@ -68,7 +68,7 @@ class BufferProtocolTest {
     }
 
     @Test
-    void peerWhoseBytesAreKeptIsWrittenAsOneWhoseAreNot() throws Exception {
+    void cachedAndUncachedEncodingsAreEqual() throws Exception {
         Instance first = instance("one-1", Map.of());
         Instance second = instance("two-2", Map.of("colour", "gr\u00FCn"));
         TBase<?, ?> plain = new DiscoveryResult(List.of(WireInstance.toPeer(first), WireInstance.toPeer(second)));
@@ -90,7 +90,7 @@ class BufferProtocolTest {
     }
 
     @Test
-    void keptBytesDontGetPastTheLimitOfAMessage() throws Exception {
+    void cachedBytesRespectTheMessageLimit() throws Exception {
         EncodedServicePeer peer = new EncodedServicePeer(instance("one-1", Map.of("text", "x".repeat(500))));
         BufferProtocol protocol = BufferProtocol.of(false, new MessageLimits(1_000, 1_000, 100, 10));
         ByteBuf out = Unpooled.buffer();
@@ -148,7 +148,7 @@ class BufferProtocolTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNFRAMED_BINARY", "UNFRAMED_COMPACT"})
-    void scannerFindsTheEndInWhateverPiecesTheMessageComes(WireForm form) throws Exception {
+    void scannerFindsTheEndForAnyFragmentation(WireForm form) throws Exception {
         long seed = 17;
         SplittableRandom random = new SplittableRandom(seed);
         MessageScanner scanner = new MessageScanner(form.compact(), LIMITS);
@@ -211,7 +211,7 @@ class BufferProtocolTest {
     }
 
     @Test
-    void loneSurrogateIsFoundWhereverItStands() throws Exception {
+    void loneSurrogateIsDetectedAtAnyPosition() throws Exception {
         BufferProtocol protocol = BufferProtocol.of(false, LIMITS);
         for (String around : List.of("abcdefghijklmnopqrstuvwxyz", "ab?>@cdefgh??ijklmn>opqrst?", "é?abcdefghijk")) {
             for (int at = 0; at <= around.length(); at++) {
@@ -290,7 +290,7 @@ class BufferProtocolTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNFRAMED_BINARY", "UNFRAMED_COMPACT"})
-    void everyFieldMayLieAcrossTheEndOfAWindow(WireForm form) throws Exception {
+    void everyFieldMaySpanAWindowBoundary(WireForm form) throws Exception {
         BufferProtocol protocol = BufferProtocol.of(form.compact(), LIMITS);
         Instance behind = instance("two-2", Map.of("colour", "gr\u00FCn"));
         for (int bytes = MessageInput.WINDOW_BYTES - 400; bytes < MessageInput.WINDOW_BYTES + 10; bytes++) {

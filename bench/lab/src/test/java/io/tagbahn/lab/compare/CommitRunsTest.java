@@ -45,7 +45,7 @@ final class CommitRunsTest {
     }
 
     @Test
-    void whatIsNotUnderstoodIsRefused() {
+    void invalidArgumentsAreRejected() {
         assertThatThrownBy(() -> runs("--round", "5")).hasMessageContaining("--round");
         assertThatThrownBy(() -> runs("--rounds", "21")).hasMessageContaining("between 1 and 20");
         assertThatThrownBy(() -> runs("--rounds")).hasMessageContaining("--rounds");

@@ -36,7 +36,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void rankSumsAreAsProbableAsTablesSay() {
+    void rankSumProbabilitiesMatchPublishedTables() {
         // Two of the C(10, 5) = 252 ways to choose five ranks are this extreme.
         double[] low = {1, 2, 3, 4, 5};
         double[] high = {6, 7, 8, 9, 10};
@@ -48,7 +48,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void equalTimesAreNoDifferenceWhateverTheirNumber() {
+    void equalSamplesOfAnySizeShowNoDifference() {
         assertThat(RankSum.twoSided(new double[] {5, 5, 5}, new double[] {5, 5}))
                 .isEqualTo(1);
         assertThat(RankSum.twoSided(new double[] {1, 2, 2, 3}, new double[] {1, 2, 2, 3}))
@@ -56,7 +56,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void numbersOfTimesHaveALimit() {
+    void sampleSizeIsLimited() {
         assertThatThrownBy(() -> RankSum.twoSided(new double[RankSum.SAMPLE_MAX + 1], new double[1]))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RankSum.twoSided(new double[0], new double[1]))
@@ -65,7 +65,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void whatIsATenthSlowerAndLittleScatteredIsSlower() {
+    void tenPercentSlowerWithLowVarianceIsReportedSlower() {
         Difference difference =
                 compared(times(around(100, 0.05, 1), around(110, 0.05, 2))).get(0);
         assertThat(difference.verdict()).isEqualTo(Verdict.SLOWER);
@@ -75,7 +75,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void theOtherWayAroundItIsFaster() {
+    void reversedComparisonIsReportedFaster() {
         assertThat(compared(times(around(110, 0.05, 2), around(100, 0.05, 1)))
                         .get(0)
                         .verdict())
@@ -83,7 +83,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void scatterAsWideAsTheDifferenceIsNoise() {
+    void differenceWithinTheVarianceIsNoise() {
         for (long seed = 0; seed < 20; seed++) {
             Difference difference = compared(times(around(100, 0.5, seed), around(103, 0.5, seed + 100)))
                     .get(0);
@@ -92,7 +92,7 @@ final class ComparisonTest {
     }
 
     @Test
-    void differenceThatIsSureButTooSmallToTellIsNone() {
+    void significantButTinyDifferenceIsNotReported() {
         Difference difference =
                 compared(times(around(100, 0.001, 3), around(101, 0.001, 4))).get(0);
         assertThat(difference.probability()).isLessThan(0.001);
@@ -108,14 +108,14 @@ final class ComparisonTest {
     }
 
     @Test
-    void ofManyBenchmarksWithoutAChangeNoneIsCalledOne() {
+    void manyUnchangedBenchmarksGiveNoFalsePositive() {
         Times[] all = new Times[40];
         Arrays.setAll(all, i -> times(around(100, 0.2, i), around(100, 0.2, 1_000 + i)));
         assertThat(compared(all)).allSatisfy(each -> assertThat(each.verdict()).isEqualTo(Verdict.SAME));
     }
 
     @Test
-    void correctionIsThatOfHolm() {
+    void appliesHolmCorrection() {
         assertThat(Comparison.holm(new double[] {0.01, 0.04, 0.03, 0.005}))
                 .containsExactly(new double[] {0.03, 0.06, 0.06, 0.02}, within(1e-12));
         assertThat(Comparison.holm(new double[] {0.6, 0.7})).containsExactly(1, 1);

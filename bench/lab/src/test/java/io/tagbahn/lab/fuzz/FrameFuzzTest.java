@@ -11,7 +11,7 @@ class FrameFuzzTest {
     private static final int MESSAGES = 3_000;
 
     @Test
-    void serverStandsAFewThousandHostileMessages() throws Exception {
+    void serverSurvivesThousandsOfMalformedMessages() throws Exception {
         BufferLeaks.watch();
         AtomicInteger left = new AtomicInteger(MESSAGES);
         FrameFuzz.Report report = FrameFuzz.self(20_261_129, () -> left.getAndDecrement() > 0, System::nanoTime);

@@ -51,7 +51,7 @@ class EchoTest {
     }
 
     @Test
-    void callsThatEndAtOnceDoNotNest() throws Exception {
+    void synchronouslyCompletedCallsDoNotRecurse() throws Exception {
         LoopOutcome outcome = new ClosedLoop(
                         1, 1, System::nanoTime, connection -> () -> CompletableFuture.completedFuture("x"))
                 .run(SHORT);
@@ -59,7 +59,7 @@ class EchoTest {
     }
 
     @Test
-    void bytesComeBack() throws Exception {
+    void bytesAreEchoed() throws Exception {
         RawEcho.Outcome outcome = RawEcho.run(1, 2, 4, 16, SHORT);
         assertThat(outcome.messagesPerSecond()).isPositive();
         assertThat(outcome.cpuMicrosPerMessage()).isPositive();

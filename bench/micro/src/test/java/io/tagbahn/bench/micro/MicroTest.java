@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class MicroTest {
 
     @Test
-    void questionsToTheIndexHaveAnswers() {
+    void indexQueriesReturnMatches() {
         MatchingMicro matching = new MatchingMicro();
         matching.fill();
         assertThat(IntStream.range(0, 1_000)
@@ -32,7 +32,7 @@ final class MicroTest {
     }
 
     @Test
-    void storeRenewsWhatWasRegisteredAndFindsFiveOfEachTag() {
+    void storeRenewsLeasesAndFindsFiveInstancesPerTag() {
         StoreMicro store = new StoreMicro();
         store.fill();
         assertThat(store.register().generation()).isPositive();

@@ -39,7 +39,7 @@ class CoveredRingsTest {
     }
 
     @Test
-    void ringThatGrewIsHeldWhole() {
+    void grownRingIsCovered() {
         ClusterView one = view(List.of(), "a");
         ClusterView two = view(List.of(one.currentRing()), "a", "b");
 
@@ -50,7 +50,7 @@ class CoveredRingsTest {
 
     /** A node that joined later does not report what it would own under the older ring. */
     @Test
-    void ringFromBeforeTheLastJoinSaysNothingOfOneWithoutThoseThatCameBetween() {
+    void ringFromBeforeTheLastJoinDoesNotCoverOneWithoutTheLaterMembers() {
         ClusterView one = view(List.of(), "a");
         ClusterView two = view(List.of(one.currentRing()), "a", "b");
         ClusterView three = view(List.of(one.currentRing(), two.currentRing()), "a", "b", "c");
@@ -68,7 +68,7 @@ class CoveredRingsTest {
     }
 
     @Test
-    void ringThatShrankIsHeldWholeOnlyOnceTheNodeIsFilledForIt() {
+    void shrunkRingIsCoveredOnlyAfterStateTransfer() {
         ClusterView three = view(List.of(), "a", "b", "c");
         ClusterView two = view(List.of(three.currentRing()), "a", "b");
 
@@ -80,7 +80,7 @@ class CoveredRingsTest {
 
     /** It received no data for the small ring, because it was not a member of it. */
     @Test
-    void nodeThatHasJoinedHoldsNothingMoreWholeWhenAnotherGoes() {
+    void joinedNodeGainsNoCoverageWhenAnotherLeaves() {
         ClusterView alone = ClusterView.of("a", List.of(member("b")), REPLICAS, List.of(), List.of());
         Ring before = alone.currentRing();
         ClusterView three = view(List.of(before), "a", "b", "c");
@@ -93,7 +93,7 @@ class CoveredRingsTest {
     }
 
     @Test
-    void ringFromBeforeIsHeldWholeNoLongerThanOthersCertainlyActOnIt() {
+    void oldRingIsCoveredOnlyWhileOtherNodesStillUseIt() {
         ClusterView one = view(List.of(), "a");
         ClusterView two = view(List.of(one.currentRing()), "a", "b");
 

@@ -105,7 +105,7 @@ class DroppedCopiesTest {
     }
 
     @Test
-    void oneThatIsFullCountsAsIncompleteUntilItLacksNothing() {
+    void fullNodeIsIncompleteUntilItHasAllCopies() {
         startSmall(limits(20, 10));
         assertThat(cluster.node("n2").store.instanceCount()).isEqualTo(20);
         assertThat(saysThatItIsWhole("n2")).isFalse();
@@ -132,7 +132,7 @@ class DroppedCopiesTest {
     }
 
     @Test
-    void oneThatHasNoRoomForOperatorsWordsCountsAsIncomplete() {
+    void nodeThatDropsStatusOverridesIsIncomplete() {
         cluster.limits = limits(1_000, 10);
         startSmall(limits(1_000, 1));
         assertThat(saysThatItIsWhole("n2")).isTrue();
@@ -147,7 +147,7 @@ class DroppedCopiesTest {
     }
 
     @Test
-    void onlyComparisonsByMembersAndByRanksThatThereAreCount() {
+    void onlyAntiEntropyFromExistingMembersAndRanksCounts() {
         DroppedCopies shortfall = new DroppedCopies(2);
         shortfall.rejected();
         for (int i = 0; i < 3; i++) {
@@ -161,7 +161,7 @@ class DroppedCopiesTest {
     }
 
     @Test
-    void firstComparisonAfterARefusalDoesNotCount() {
+    void firstAntiEntropyRoundAfterADropDoesNotCount() {
         DroppedCopies shortfall = new DroppedCopies(1);
         shortfall.rejected();
         long refusals = shortfall.rejections();

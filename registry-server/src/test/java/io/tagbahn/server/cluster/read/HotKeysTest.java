@@ -28,14 +28,14 @@ final class HotKeysTest {
     }
 
     @Test
-    void whatIsAskedForOftenIsHot() {
+    void frequentKeyIsHot() {
         ask(2 * HOT_PER_SECOND, 3, "a");
         assertThat(hot.isHot("a", nowNanos)).isTrue();
         assertThat(hot.isHot("b", nowNanos)).isFalse();
     }
 
     @Test
-    void nothingIsHotWhereThatIsSwitchedOff() {
+    void nothingIsHotWhenDisabled() {
         HotKeys never = new HotKeys(0);
         for (int i = 0; i < 3_000; i++) {
             nowNanos += TimeUnit.MILLISECONDS.toNanos(1);
@@ -44,13 +44,13 @@ final class HotKeysTest {
     }
 
     @Test
-    void whatIsAskedForSeldomIsNot() {
+    void rareKeyIsNotHot() {
         ask(HOT_PER_SECOND / 2, 3, "a");
         assertThat(hot.isHot("a", nowNanos)).isFalse();
     }
 
     @Test
-    void itCoolsDownWhenOthersAreAskedFor() {
+    void keyCoolsDownWhenTrafficMoves() {
         ask(2 * HOT_PER_SECOND, 3, "a");
         ask(2 * HOT_PER_SECOND, 3, "b");
         assertThat(hot.isHot("a", nowNanos)).isFalse();
@@ -58,7 +58,7 @@ final class HotKeysTest {
     }
 
     @Test
-    void itIsFoundAmongManyMoreThanAreCounted() {
+    void hotKeyIsFoundAmongMoreKeysThanCounters() {
         int others = 100 * HotKeys.COUNTERS_MAX;
         int rate = 40 * HOT_PER_SECOND;
         for (int i = 0; i < 3 * rate; i++) {
@@ -71,7 +71,7 @@ final class HotKeysTest {
     }
 
     @Test
-    void itTakesACounterFromThoseThatAreAskedForSeldom() {
+    void hotKeyTakesACounterFromRareKeys() {
         hot.isHot("first", nowNanos);
         // Within one second, other entries take all counters before this one is first looked up.
         for (int i = 0; i < HotKeys.COUNTERS_MAX * HotKeys.SAMPLED; i++) {

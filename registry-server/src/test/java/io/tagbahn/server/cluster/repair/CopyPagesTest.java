@@ -89,7 +89,7 @@ class CopyPagesTest {
     }
 
     @Test
-    void pagesTogetherHoldEverythingOnceAndNoneLooksAtTooMuch() {
+    void pagesCoverEverythingOnceWithBoundedWork() {
         List<InstanceId> told = new ArrayList<>();
         Optional<ScanCursor> next = Optional.of(ScanCursor.START);
         int pages = 0;

@@ -12,7 +12,7 @@ class StallDetectorTest {
     private final StallDetector silence = new StallDetector();
 
     @Test
-    void manyCallsThatTimeOutTogetherRaiseOneDoubtAndNoMore() {
+    void simultaneousTimeoutsCountOnce() {
         List<StallDetector.Sent> calls = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             calls.add(silence.sent(0));
@@ -35,7 +35,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void slowCallSaysNothingWhileOthersAreAnswered() {
+    void slowCallIsIgnoredWhileOthersSucceed() {
         for (int i = 0; i < 10; i++) {
             StallDetector.Sent slow = silence.sent(0);
             silence.responded();
@@ -45,7 +45,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void answersThatComeTooLateAreSignsOfLife() {
+    void lateResponsesAreSignsOfLife() {
         for (int late = 0; late < 10; late++) {
             StallDetector.Sent call = silence.sent(late);
             assertThat(silence.timedOut(call, late + 1)).isFalse();
@@ -54,7 +54,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void oneAnswerEndsItAtOnce() {
+    void oneResponseClearsTheStall() {
         silence.timedOut(silence.sent(0), 0);
         silence.timedOut(silence.sent(0), 0);
         StallDetector.Sent before = silence.sent(0);

@@ -63,7 +63,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void writesAreCarriedOutInTheirOrder() throws Exception {
+    void writesRunInOrder() throws Exception {
         queue.start();
         List<Integer> order = new ArrayList<>();
         CompletableFuture<?> first =
@@ -116,7 +116,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void writeThatFailsUnexpectedlyEndsNothingElse() throws Exception {
+    void unexpectedWriteFailureAffectsNoOtherWrite() throws Exception {
         queue.start();
 
         assertThat(failure(queue.<String>submit(NO_DEADLINE, now -> {
@@ -128,7 +128,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void ticksWhileMoreIsToDoAndThenWaitsForItsTime() throws Exception {
+    void ticksWhileWorkRemainsAndThenWaits() throws Exception {
         queue.start();
         get(queue.submit(NO_DEADLINE, now -> "not yet"));
         assertThat(ticks).hasValue(0);
@@ -143,7 +143,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void onlyABriefWriteIsCarriedOutByTheThreadThatBringsIt() throws Exception {
+    void onlyBriefWritesRunOnTheCallingThread() throws Exception {
         queue.start();
         Thread brief = get(queue.submit(NO_DEADLINE, () -> true, now -> Thread.currentThread()));
         Thread other = get(queue.submit(NO_DEADLINE, () -> false, now -> Thread.currentThread()));
@@ -167,7 +167,7 @@ class WriteQueueTest {
     }
 
     @Test
-    void briefWriteComesAfterATickThatIsDueAndNotAfterTheEnd() throws Exception {
+    void briefWriteRunsAfterADueTickAndNotAfterClose() throws Exception {
         queue.start();
         nanos.set(WriteQueue.TICK.toNanos());
         long ticked = get(queue.submit(NO_DEADLINE, () -> true, now -> ticks.get()));

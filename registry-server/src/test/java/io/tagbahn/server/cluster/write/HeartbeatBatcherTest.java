@@ -72,7 +72,7 @@ class HeartbeatBatcherTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2_000, 40_000})
-    void denseHeartbeatsShareMessagesAndEachGetsItsOwnAnswer(int count) {
+    void frequentHeartbeatsAreBatchedAndAnsweredIndividually(int count) {
         beatForASecond(count, SECOND);
 
         assertThat(waits).hasSize(count).allMatch(wait -> wait.compareTo(HeartbeatBatcher.WAIT) <= 0);
@@ -102,14 +102,14 @@ class HeartbeatBatcherTest {
     }
 
     @Test
-    void heartbeatsWithLittleTimeDontWait() {
+    void heartbeatsWithShortDeadlinesDoNotWait() {
         beatForASecond(2_000, Duration.ofMillis(100));
 
         assertThat(waits).hasSize(2_000).containsOnly(Duration.ZERO);
     }
 
     @Test
-    void callerThatWaitsForEachAnswerIsHardlySlowedDown() {
+    void sequentialCallerIsHardlySlowedDown() {
         beatOnAndOn();
         time.run(SECOND.multipliedBy(10));
 
@@ -121,7 +121,7 @@ class HeartbeatBatcherTest {
     }
 
     @Test
-    void leaseOfWhichNoHomeSpokeHasNoAnswerAlthoughOthersHave() {
+    void leaseWithoutVotesFailsAloneInItsBatch() {
         CompletionStage<HeartbeatVotes> votes = homes(List.of(new LeaseRef(new InstanceId("heard"), 2)), 0);
         time.run(SECOND);
 
@@ -130,7 +130,7 @@ class HeartbeatBatcherTest {
     }
 
     @Test
-    void nothingIsLeftWaitingAtTheEnd() {
+    void nothingIsLeftWaitingAfterClose() {
         IntStream.range(0, 50).forEach(i -> beat(i, SECOND, () -> {}));
         renewals.close();
         time.run(ROUND_TRIP.multipliedBy(2));

@@ -45,7 +45,7 @@ class TagAdditionBatcherTest {
     }
 
     @Test
-    void partsThatComeMeanwhileBecomeOneAndAreAnsweredWhenThatIsDone() {
+    void concurrentPartsAreBatchedAndAnsweredTogether() {
         CompletionStage<WriteResult> first = add(7, "a");
         List<CompletionStage<WriteResult>> later = List.of(add(7, "c", "d"), add(7, "b", "c"));
         answers.get(0).complete(WRITTEN);
@@ -60,7 +60,7 @@ class TagAdditionBatcherTest {
     }
 
     @Test
-    void partThatIsRefusedTakesNoOtherWithIt() {
+    void rejectedPartDoesNotFailOthers() {
         add(7, "a");
         CompletionStage<WriteResult> fitting = add(7, "b");
         CompletionStage<WriteResult> tooMuch = add(7, "c");
@@ -75,7 +75,7 @@ class TagAdditionBatcherTest {
     }
 
     @Test
-    void outcomeThatIsUnknownIsSoForAllParts() {
+    void unknownOutcomeAppliesToAllParts() {
         add(7, "a");
         List<CompletionStage<WriteResult>> later = List.of(add(7, "b"), add(7, "c"));
         answers.get(0).complete(WRITTEN);
@@ -96,7 +96,7 @@ class TagAdditionBatcherTest {
     }
 
     @Test
-    void partWithLittleTimeDoesntWait() {
+    void partWithAShortDeadlineDoesNotWait() {
         add(7, "a");
         deadline = Duration.ofMillis(100);
         add(7, "b");

@@ -49,7 +49,7 @@ final class DnsAdmissionTest {
     }
 
     @Test
-    void aQueryMattersAsALookupDoesAndIsItsSendersByTheAddress() {
+    void queryHasLookupCriticalityAndIsAttributedToItsSourceAddress() {
         assertThat(admits(gate, 0)).isTrue();
         assertThat(asked).containsExactly("127.0.0.1");
         assertThat(front.counts().counted(AdmissionDecision.ADMITTED, Criticality.NORMAL))
@@ -57,7 +57,7 @@ final class DnsAdmissionTest {
     }
 
     @Test
-    void aQueryThatHasWaitedTooLongIsRefusedAndTakesNothingOfAQuota() {
+    void delayedQueryIsShedWithoutUsingQuota() {
         assertThat(admits(gate, 199 * MILLI)).isTrue();
         assertThat(admits(gate, 201 * MILLI)).isFalse();
         assertThat(asked).hasSize(1);
@@ -74,7 +74,7 @@ final class DnsAdmissionTest {
     }
 
     @Test
-    void queriesAreRefusedWhileTooManyWaitForOtherNodesAndNoLonger() {
+    void queriesAreShedOnlyWhileTooManyWaitForOtherNodes() {
         for (int i = 0; i < WAITING_MAX; i++) {
             assertThat(admits(gate, 0)).isTrue();
             gate.waitStarted();
@@ -89,7 +89,7 @@ final class DnsAdmissionTest {
     }
 
     @Test
-    void whereTheNodeOnlyObservesOrLooksAwayEachQueryIsAnswered() {
+    void observeAndOffModesAnswerEveryQuery() {
         hasQuota = false;
         AdmissionController observing = front(AdmissionMode.OBSERVE);
         DnsAdmission observed = gate(observing);

@@ -33,7 +33,7 @@ class NamesByCaseTest {
     }
 
     @Test
-    void nameWithDotsHasOthersAboveItWhileItIsThere() {
+    void dottedNameKeepsItsParentNamesAlive() {
         names.add("a.EU.pay");
         names.add("b.eu.pay");
         assertThat(List.of("a.eu.pay", "eu.pay", "pay")).allMatch(names::exists);
@@ -46,7 +46,7 @@ class NamesByCaseTest {
     }
 
     @Test
-    void whatDnsCannotSpellIsNoName() {
+    void nameThatDnsCannotRepresentIsIgnored() {
         String label = "l".repeat(63);
         List<String> none = List.of(
                 "http://example.org/Book",
@@ -66,7 +66,7 @@ class NamesByCaseTest {
     }
 
     @Test
-    void noMoreNamesAndSpellingsAreKeptThanMayBe() {
+    void namesAndSpellingsAreBounded() {
         List.of("a", "b", "c", "d").forEach(names::add);
         assertThat(names.size()).isEqualTo(3);
         assertThat(names.exists("d")).isFalse();

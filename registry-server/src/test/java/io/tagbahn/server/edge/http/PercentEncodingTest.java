@@ -14,7 +14,7 @@ final class PercentEncodingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "a b/c//d?e#f%g+h", "\u00e9\u4e2d\ud83d\ude00", "%2F", "~._-"})
-    void whatIsEncodedIsReadAsItWas(String text) {
+    void encodingRoundTrips(String text) {
         assertThat(PercentEncoding.decoded("path", PercentEncoding.encoded(text), false))
                 .isEqualTo(text);
         assertThat(PercentEncoding.decoded("query", PercentEncoding.encoded(text), true))
@@ -25,18 +25,18 @@ final class PercentEncodingTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"%", "a%", "%2", "%zz", "%2g", "%ff", "%c3", "%c3%28", "%ed%a0%80", "\u00ff", "%\u0661\u0661"})
-    void whatStandsForNoTextIsRefused(String text) {
+    void invalidEncodingIsRejected(String text) {
         assertThatThrownBy(() -> PercentEncoding.decoded("path", text, false)).isInstanceOf(InvalidArgument.class);
     }
 
     @Test
-    void plusIsABlankInQueriesAlone() {
+    void plusIsASpaceOnlyInQueries() {
         assertThat(PercentEncoding.decoded("query", "a+b", true)).isEqualTo("a b");
         assertThat(PercentEncoding.decoded("path", "a+b", false)).isEqualTo("a+b");
     }
 
     @Test
-    void slashesWithinASegmentStayThere() {
+    void encodedSlashesStayInTheirSegment() {
         RequestTarget target = RequestTarget.parse("/v1/a%2F%2Fb/../c?x=1&x=2&y");
 
         assertThat(target.segments()).containsExactly("v1", "a//b", "..", "c");
@@ -47,7 +47,7 @@ final class PercentEncodingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "*", "ftp://x/", "/a#b"})
-    void whatIsNoPathIsRefused(String text) {
+    void invalidPathIsRejected(String text) {
         assertThatThrownBy(() -> RequestTarget.parse(text)).isInstanceOf(InvalidArgument.class);
     }
 }

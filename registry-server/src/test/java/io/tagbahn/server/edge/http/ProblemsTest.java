@@ -89,7 +89,7 @@ final class ProblemsTest {
     }
 
     @Test
-    void everyKindOfErrorIsTold() {
+    void everyErrorTypeIsMapped() {
         Set<Class<?>> told = new HashSet<>();
         all().forEach(each -> told.add(each.error().getClass()));
         assertThat(told).containsExactlyInAnyOrder(RegistryException.class.getPermittedSubclasses());

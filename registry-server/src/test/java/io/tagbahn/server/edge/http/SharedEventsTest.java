@@ -44,7 +44,7 @@ final class SharedEventsTest {
     }
 
     @Test
-    void whatIsTheSameIsWrittenAndKeptOnceHoweverManyReadersThereAre() {
+    void identicalEventIsEncodedOnceForAllReaders() {
         long one = send("w1", "a").readableBytes();
         for (int i = 0; i < 2_000; i++) {
             assertThat(text(send("w1", "a"))).isEqualTo("id: w1\nevent: change\ndata: \"a\"\n\n");
@@ -54,7 +54,7 @@ final class SharedEventsTest {
     }
 
     @Test
-    void oneReaderThatHasReadItsBytesTakesNothingFromOthers() {
+    void readersConsumeTheBytesIndependently() {
         for (int i = 0; i < 3; i++) {
             ByteBuf bytes = send("w1", "a");
             assertThat(text(bytes)).endsWith("data: \"a\"\n\n");
@@ -64,7 +64,7 @@ final class SharedEventsTest {
 
     // Two subscribers with different queries or permissions can share a token but get different events.
     @Test
-    void ofOneTokenEachIsToldItsOwn() {
+    void differentResultsWithOneTokenAreNotShared() {
         assertThat(text(send("w1", "a"))).endsWith("data: \"a\"\n\n");
         assertThat(text(send("w1", "b"))).endsWith("data: \"b\"\n\n");
         assertThat(text(send("w2", "a"))).startsWith("id: w2\n");
@@ -72,7 +72,7 @@ final class SharedEventsTest {
     }
 
     @Test
-    void noMoreThanSoManyAreKeptAndThoseSentLast() {
+    void countLimitKeepsTheMostRecentlySent() {
         for (int i = 0; i < SharedEvents.EVENTS_MAX; i++) {
             send("w" + i, "a");
         }
@@ -87,7 +87,7 @@ final class SharedEventsTest {
     }
 
     @Test
-    void noMoreThanSoManyBytesAreKept() {
+    void cachedBytesAreBounded() {
         String half = "x".repeat(SharedEvents.BYTES_MAX / 2);
         send("w1", half);
         send("w2", half);
@@ -98,7 +98,7 @@ final class SharedEventsTest {
     }
 
     @Test
-    void whatIsNotSentAnyMoreIsLetGoOfWhileItsLastReadersStillRead() {
+    void evictedEventIsReleasedWhileItsLastReadersFinish() {
         ByteBuf slow = send("w1", "a");
         send("w2", "a");
         events.sweep();

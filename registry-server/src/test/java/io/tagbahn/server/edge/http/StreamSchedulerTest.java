@@ -45,7 +45,7 @@ final class StreamSchedulerTest {
     }
 
     @Test
-    void whatCanBeReadIsReadBeforeAllStreamsHaveHadTheirTurn() throws IOException {
+    void socketReadsRunBeforeAllStreamsHaveHadTheirTurn() throws IOException {
         AtomicInteger done = new AtomicInteger();
         CompletableFuture<Integer> doneWhenRead = new CompletableFuture<>();
         CompletableFuture<Channel> accepted = new CompletableFuture<>();
@@ -94,7 +94,7 @@ final class StreamSchedulerTest {
     }
 
     @Test
-    void onePieceThatFailsIsToldOfAndEndsNoOther() {
+    void failingTaskIsReportedAndStopsNoOther() {
         RuntimeException failure = new IllegalStateException("meant");
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < 200; i++) {

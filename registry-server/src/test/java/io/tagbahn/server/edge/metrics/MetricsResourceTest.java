@@ -41,7 +41,7 @@ class MetricsResourceTest {
 
     /** Metrics must reveal stuck components, so a scrape must not wait for them. */
     @Test
-    void answersThoughOthersNeverTellTheirNumbers() throws Exception {
+    void respondsEvenIfStatsSourcesHang() throws Exception {
         metrics.gauge("tagbahn_tests", "Something.", () -> 7);
         try (MetricsResource stuck = resource(context -> {}, CompletableFuture::new)) {
             assertThat(stuck.isSheddable()).isFalse();
@@ -50,7 +50,7 @@ class MetricsResourceTest {
     }
 
     @Test
-    void answersThoughOthersFail() throws Exception {
+    void respondsEvenIfStatsSourcesFail() throws Exception {
         try (MetricsResource failing =
                 resource(context -> {}, () -> CompletableFuture.failedFuture(new IllegalStateException("gone")))) {
             assertThat(text(failing.handle(REQUEST))).contains("jvm_memory_used_bytes");
@@ -84,7 +84,7 @@ class MetricsResourceTest {
     }
 
     @Test
-    void showsNothingToThoseWhoMayNotRead() {
+    void requiresReadPermission() {
         try (MetricsResource closed = resource(
                 context -> {
                     throw new Unauthorized("not you");

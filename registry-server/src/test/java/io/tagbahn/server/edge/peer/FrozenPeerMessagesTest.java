@@ -67,7 +67,7 @@ class FrozenPeerMessagesTest {
     }
 
     @Test
-    void everythingThatIsSaidIsFrozen() throws IOException {
+    void everyMessageIsPinned() throws IOException {
         Map<String, byte[]> frozen = frozen();
         List<String> missing = messages().entrySet().stream()
                 .filter(message -> !frozen.containsKey(message.getKey()))
@@ -82,7 +82,7 @@ class FrozenPeerMessagesTest {
     }
 
     @Test
-    void whatWasSaidMeansWhatItMeant() throws IOException, TException {
+    void pinnedBytesDecodeAsBefore() throws IOException, TException {
         Map<String, Class<?>> messages = messages();
         for (Map.Entry<String, byte[]> each : frozen().entrySet()) {
             assertThat(messages).as("messages that are understood").containsKey(each.getKey());
@@ -97,7 +97,7 @@ class FrozenPeerMessagesTest {
     }
 
     @Test
-    void whatANewerNodeSaysBesidesIsReadOver() throws IOException, TException {
+    void unknownFieldsFromANewerNodeAreSkipped() throws IOException, TException {
         Map<String, Class<?>> messages = messages();
         for (Map.Entry<String, byte[]> each : frozen().entrySet()) {
             Class<?> type = Objects.requireNonNull(messages.get(each.getKey()));

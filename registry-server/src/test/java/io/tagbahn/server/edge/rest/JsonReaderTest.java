@@ -71,12 +71,12 @@ final class JsonReaderTest {
                 "{'service':'s','host':'h','port':1} {}|body",
                 "{'service':'s'|service"
             })
-    void whatIsWrongIsToldByItsPath(String text, String field) {
+    void errorNamesTheJsonPath(String text, String field) {
         assertThat(refusal(text).field()).isEqualTo(field);
     }
 
     @Test
-    void nestingIsBoundedAndNothingIsTakenForJsonThatIsNone() {
+    void nestingIsBoundedAndInvalidJsonIsRejected() {
         assertThat(refusal("{'metadata':" + "[".repeat(100_000)).reason()).isNotEmpty();
         assertThat(refusal("").field()).isEqualTo("body");
         assertThat(refusal("{'service':NaN}").reason()).isNotEmpty();
@@ -86,14 +86,14 @@ final class JsonReaderTest {
     }
 
     @Test
-    void textThatIsNoUtf8IsRefused() {
+    void invalidUtf8IsRejected() {
         ByteBuffer bad = ByteBuffer.wrap(new byte[] {'{', '"', 'i', 'd', '"', ':', '"', (byte) 0xFF, '"', '}'});
         assertThat(catchThrowableOfType(InvalidArgument.class, () -> InstanceBody.read(bad, Optional.empty())))
                 .isNotNull();
     }
 
     @Test
-    void leasesAreToldByTheirPlace() {
+    void leaseErrorNamesItsIndex() {
         String text = "{'leases':[{'instanceId':'a','generation':1},{'instanceId':' ','generation':1}]}";
         InvalidArgument refusal = catchThrowableOfType(InvalidArgument.class, () -> InstanceBody.leases(bytes(text)));
         assertThat(refusal.field()).isEqualTo("leases[1].instanceId");

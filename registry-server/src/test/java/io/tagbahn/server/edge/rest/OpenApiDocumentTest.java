@@ -40,7 +40,7 @@ final class OpenApiDocumentTest {
     }
 
     @Test
-    void everyRouteIsInTheDocumentWithItsParametersAndTheReverse() {
+    void routesAndParametersMatchTheDocument() {
         Map<String, Set<String>> served = new TreeMap<>();
         for (Route route : routes()) {
             if (route.template().startsWith("/v1/") || route.template().startsWith("/health/")) {
@@ -76,7 +76,7 @@ final class OpenApiDocumentTest {
     }
 
     @Test
-    void namesInPathsAreDescribed() {
+    void pathParametersAreDescribed() {
         document.get("paths")
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(operation -> {
@@ -97,7 +97,7 @@ final class OpenApiDocumentTest {
     }
 
     @Test
-    void everyReferenceLeadsSomewhereAndNothingLiesAround() {
+    void everyReferenceResolvesAndEveryComponentIsUsed() {
         Set<String> used = new TreeSet<>();
         collect(document, used);
         for (String reference : used) {

@@ -37,7 +37,7 @@ final class StaticFilesTest {
     }
 
     @Test
-    void theFirstPageIsAtTheRootWithoutARedirect() {
+    void indexIsServedAtTheRootWithoutARedirect() {
         for (String path : List.of("/", "/ui/", "/ui/index.html")) {
             WebResponse page = get(path, Map.of());
             assertThat(page.status()).isEqualTo(200);
@@ -50,7 +50,7 @@ final class StaticFilesTest {
     }
 
     @Test
-    void filesHaveTheirTypesAndWhoHasThemIsToldSo() {
+    void filesHaveContentTypesAndSupportConditionalRequests() {
         WebResponse script = get("/ui/app.js", Map.of());
         assertThat(script.contentType()).isEqualTo("text/javascript; charset=utf-8");
         String tag = String.valueOf(script.headers().get("etag"));
@@ -61,7 +61,7 @@ final class StaticFilesTest {
     }
 
     @Test
-    void nothingIsServedThatTheListDoesNotName() {
+    void onlyListedFilesAreServed() {
         for (String path : List.of("/ui/files.txt", "/ui/../openapi.json", "/ui/%2e%2e/openapi.json", "/ui", "/ui/x")) {
             assertThat(routes.find("GET", RequestTarget.parse(path))).as(path).isEqualTo(new Router.Found.NoSuchPath());
         }

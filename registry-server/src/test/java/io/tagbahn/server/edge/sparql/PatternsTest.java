@@ -26,7 +26,7 @@ class PatternsTest {
     }
 
     @Test
-    void choicesThatReadNoCharacterEndWithTheTime() {
+    void backtrackingWithoutInputTimesOut() {
         for (String choice : List.of("(|)", "()?", "^?", "$??", "\\1?", "(?:a*|b*)", "( | )")) {
             String pattern = "()" + choice.repeat(20) + "(?!)";
             assertThatThrownBy(() -> patterns().matcher(pattern, "x", "").find(), "%s", choice)
@@ -46,7 +46,7 @@ class PatternsTest {
     }
 
     @Test
-    void whatCouldHideAChoiceOrACountIsAnError() {
+    void syntaxThatCouldHideAnAlternationOrCountIsRejected() {
         for (String pattern : List.of("\\Q[\\E(|)]", "\\c[(|)]", "(?x)a", "[a[b]]", "^{99 999}", "(*)")) {
             assertThatThrownBy(() -> patterns().matcher(pattern, "x", ""), "%s", pattern)
                     .isInstanceOf(ExprEvalException.class);

@@ -77,7 +77,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void aCallThatHasWaitedTooLongIsRefusedInTheWordsOfItsMethod() {
+    void delayedCallIsShedWithItsMethodsDeclaredError() {
         assertThat(door.reject("tagDiscover", 199 * MILLI, nowNanos)).isEmpty();
         assertThat(error(door.reject("tagDiscover", 201 * MILLI, nowNanos)).signal())
                 .isEqualTo(Signal.RETRY_AFTER);
@@ -96,7 +96,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void callersAreSentElsewhereWhereThereIsRoomAndToldToWaitOtherwise() {
+    void callersAreRedirectedIfOtherNodesHaveCapacityAndOtherwiseWait() {
         othersHaveRoom = true;
         Overloaded elsewhere = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(elsewhere.signal()).isEqualTo(Signal.TRY_ELSEWHERE);
@@ -108,7 +108,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void theWaitGrowsWithWhatIsTooMuch() {
+    void retryAfterGrowsWithTheOverload() {
         overload(door, "tagDiscover");
         Overloaded later = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(later.retryAfter().orElseThrow()).isBetween(Duration.ofMillis(500), Duration.ofSeconds(5));
@@ -116,13 +116,13 @@ final class AdmissionControllerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "memberAddress"})
-    void whatTellsHowANodeIsIsNeverRefused(String method) {
+    void statusIsNeverShed(String method) {
         overload(door, "tagDiscover");
         assertThat(door.reject(method, 100_000 * MILLI, nowNanos)).isEmpty();
     }
 
     @Test
-    void everyOtherMethodMayBeRefused() {
+    void everyOtherMethodMayBeShed() {
         for (Class<?> service : new Class<?>[] {Discovery.Iface.class, Registry.Iface.class}) {
             for (var method : service.getMethods()) {
                 boolean always = method.getName().equals("status");
@@ -134,7 +134,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void whoeverObservesOnlyBeginsAllAndCountsWhatWouldBeRefused() {
+    void observeModeAdmitsEverythingAndCountsWouldBeRejections() {
         AdmissionController observing = front(AdmissionMode.OBSERVE);
         AdmissionHook.PerLoop looking = new ThriftAdmission(observing).forLoop(new LoopTimes(() -> nowNanos));
         assertThat(looking.reject("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
@@ -149,7 +149,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void moreCallsThanDoAnyGoodDoNotWaitForOtherNodes() {
+    void concurrencyLimitBoundsCallsWaitingForOtherNodes() {
         for (int i = 0; i < 100; i++) {
             assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
             door.onWait("tagDiscover");
@@ -163,7 +163,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void callsThatWaitForChangesTakeNoRoomFromOthers() {
+    void longPollsDoNotUseTheConcurrencyLimit() {
         for (int i = 0; i < 1_000; i++) {
             door.onWait("watch");
             door.onWait("catalog");
@@ -172,7 +172,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void aCallThatSaysItIsSheddableGoesFirst() {
+    void sheddableCallIsShedFirst() {
         CallContext sheddable = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.SHEDDABLE);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(sheddable, call()).criticality())
@@ -194,7 +194,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void whoeverHasUsedUpItsQuotaIsToldToWaitExceptForItsLeases() {
+    void exhaustedQuotaDelaysAllButLeaseCalls() {
         CallContext named = new CallContext().setCaller("greedy");
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
@@ -213,7 +213,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void theTimeThatACallHasSpentHereIsTakenFromItsDeadline() {
+    void queueTimeIsDeductedFromTheDeadline() {
         RpcCall call = call();
         nowNanos += 30 * MILLI;
         assertThat(new ThriftAdmission(front)
@@ -230,7 +230,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void callsAreCountedUnderTheClassOfTheirMethodWhateverTheyClaim() {
+    void callsAreCountedUnderTheirMethodsCriticality() {
         CallContext claim = new CallContext()
                 .setCriticality(io.tagbahn.thrift.Criticality.CRITICAL)
                 .setDeadlineMillis(1);
@@ -247,7 +247,7 @@ final class AdmissionControllerTest {
     }
 
     @Test
-    void itIsBusyForASecondAfterARefusal() {
+    void nodeIsBusyForASecondAfterShedding() {
         assertThat(front.isBusy()).isFalse();
         assertThat(door.reject("tagDiscover", 300 * MILLI, nowNanos)).isPresent();
         assertThat(front.isBusy()).isTrue();

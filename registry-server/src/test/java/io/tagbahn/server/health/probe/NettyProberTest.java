@@ -118,7 +118,7 @@ class NettyProberTest {
     }
 
     @Test
-    void interimAnswersAreNotTheAnswer() throws Exception {
+    void interimResponsesAreSkipped() throws Exception {
         HealthProbe probe = new HealthProbe.Http("/", "");
         String early = "HTTP/1.1 103 Early Hints\r\n\r\n";
         assertThat(found(probe, says(early + "HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.PASSED);
@@ -168,7 +168,7 @@ class NettyProberTest {
     }
 
     @Test
-    void whatTheServerSaysFirstIsHeardHoweverSoonItComes() throws Exception {
+    void earlyServerBytesAreNotLost() throws Exception {
         TestingGrpc server = new TestingGrpc();
         opened.add(server);
         Set<ProbeResult> found = new HashSet<>();
@@ -192,12 +192,12 @@ class NettyProberTest {
                 "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0",
                 "\u00ff\u00ff\u00ff\u0004\0\0\0\0\0"
             })
-    void whatSpeaksNoHttp2FailsAsGrpc(String answer) throws Exception {
+    void nonHttp2ServerFailsTheGrpcProbe(String answer) throws Exception {
         assertThat(found(new HealthProbe.Grpc(""), says(answer)).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
     }
 
     @Test
-    void checkByTlsIsOneOfTheSameThingsWhateverTheCertificate(@TempDir Path folder) throws Exception {
+    void tlsProbesAcceptAnyCertificate(@TempDir Path folder) throws Exception {
         KeyManagerFactory keys = TestingCertificate.make(folder);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
@@ -224,7 +224,7 @@ class NettyProberTest {
     }
 
     @Test
-    void whatSpeaksNoTlsFailsByTls() throws Exception {
+    void plaintextServerFailsTheTlsProbe() throws Exception {
         for (HealthProbe probe :
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
             assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("TLS error"));
@@ -233,7 +233,7 @@ class NettyProberTest {
     }
 
     @Test
-    void addressThatMayNotBeAskedIsNotAsked() throws Exception {
+    void deniedAddressIsNotProbed() throws Exception {
         try (NettyProber careful = new NettyProber(new ProbeTargets(List.of(), List.of(), false), 8)) {
             int port = says("HTTP/1.1 200 OK\r\n\r\n");
             for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
@@ -245,7 +245,7 @@ class NettyProberTest {
     }
 
     @Test
-    void moreChecksThanMayBeUnderWayAreNotMade() throws Exception {
+    void probesAboveTheConcurrencyLimitAreSkipped() throws Exception {
         int port = says("");
         List<java.util.concurrent.CompletableFuture<ProbeResult>> under = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
@@ -261,7 +261,7 @@ class NettyProberTest {
     }
 
     @Test
-    void slowResolverSaysNothingOfTheInstanceAndIsNotAskedForChecksThatAreOver() throws Exception {
+    void slowResolverIsInconclusiveAndSkipsFinishedChecks() throws Exception {
         Semaphore answers = new Semaphore(0);
         Set<String> asked = ConcurrentHashMap.newKeySet();
         NettyProber.Resolver resolver = name -> {

@@ -45,18 +45,18 @@ class ProbeTargetsTest {
                 "::1",
                 "64:ff9b::7f00:1"
             })
-    void whatMayLieBehindTheRegistryIsNotAsked(String address) throws UnknownHostException {
+    void internalAddressesAreDenied(String address) throws UnknownHostException {
         assertThat(may(new ProbeTargets(List.of(), LINK_LOCAL, false), address)).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1", "192.168.1.1", "8.8.8.8", "2001:db8::1", "169.253.255.255", "169.255.0.0"})
-    void othersAre(String address) throws UnknownHostException {
+    void otherAddressesAreAllowed(String address) throws UnknownHostException {
         assertThat(may(new ProbeTargets(List.of(), LINK_LOCAL, false), address)).isTrue();
     }
 
     @Test
-    void denialStandsOverWhatIsAllowedAndNothingElseIs() throws UnknownHostException {
+    void denyOverridesAllowAndUnlistedAddressesAreDenied() throws UnknownHostException {
         ProbeTargets targets = new ProbeTargets(ranges("10.0.0.0/8", "127.0.0.1"), ranges("10.1.0.0/17"), false);
         assertThat(may(targets, "10.2.0.1")).isTrue();
         assertThat(may(targets, "10.1.128.0")).isTrue();
@@ -69,7 +69,7 @@ class ProbeTargetsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/", "10.0.0.0/x", "example.org/8", "::/129"})
-    void rangeThatIsNoneIsRefused(String text) {
+    void invalidRangeIsRejected(String text) {
         assertThatThrownBy(() -> AddressRange.parse(text)).isInstanceOf(InvalidArgument.class);
     }
 }
