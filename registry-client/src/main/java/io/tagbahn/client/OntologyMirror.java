@@ -22,20 +22,20 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The registry's ontologies, looked after from time to time; documents that have not changed are not fetched again. */
+/** Polls the registry's ontologies and compiles each new version. Fetches only the documents that have changed. */
 final class OntologyMirror {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
 
     private static final Duration SOON = Duration.ofMillis(200);
-    /** How often documents of which the registry tells another version are looked at again before they come into force. */
+    /** How often to poll again if the documents do not yield the registry's version, before using them anyway. */
     private static final int MISMATCHES_MAX = 10;
 
     private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
 
     private final ClientRuntime runtime;
     private final RegistryOntologies registry;
-    private final Duration every;
+    private final Duration interval;
     private final Executor compiling;
     private final Optional<Reasoning> reasoning;
     private final Consumer<Closure> listener;
@@ -47,20 +47,20 @@ final class OntologyMirror {
     private OntologyScope scope = OntologyScope.EVERYTHING;
     private volatile Optional<String> version = Optional.empty();
     private int mismatches;
-    /** What was compiled last, and the version that the registry told with it. */
+    /** The documents of the last compilation, and the version that the registry reported with them. */
     private Map<String, Ontology> seen = new HashMap<>();
 
     private String seenVersion = "";
     private volatile boolean closed;
 
     /**
-     * @param compiling reads documents and compiles, and tells the listener
-     * @param listener is told again where it fails
+     * @param compiling parses and compiles documents, and calls the listeners
+     * @param listener receives each new closure; called again at the next poll if it throws
      * @param failureListener called instead of the listener if the reasoner fails on a version
      */
     OntologyMirror(
             ClientRuntime runtime,
-            Duration every,
+            Duration interval,
             Executor compiling,
             Optional<Reasoning> reasoning,
             Consumer<Closure> listener,
@@ -69,16 +69,16 @@ final class OntologyMirror {
         this.failureListener = failureListener;
         this.runtime = runtime;
         this.registry = new RegistryOntologies(runtime);
-        this.every = every;
+        this.interval = interval;
         this.compiling = compiling;
         this.listener = listener;
     }
 
     void start() {
-        look();
+        poll();
     }
 
-    private void look() {
+    private void poll() {
         if (closed || runtime.isClosed()) {
             return;
         }
@@ -86,28 +86,28 @@ final class OntologyMirror {
             retryNanos = OptionalLong.empty();
             version = Optional.empty();
         }
-        CompletionStage<Boolean> looked = runtime.calls()
+        CompletionStage<Boolean> polled = runtime.calls()
                 .read((node, context) -> node.status(context))
                 .thenCompose(status -> version.equals(Optional.of(status.ontologyVersion()))
                         ? CompletableFuture.completedFuture(true)
-                        : fetched(status.ontologyVersion()));
-        looked.whenComplete((done, error) -> {
+                        : fetch(status.ontologyVersion()));
+        polled.whenComplete((done, error) -> {
             if (error != null) {
-                log.debug("the registry's ontologies could not be looked at", error);
+                log.debug("cannot poll the registry's ontologies", error);
             }
-            again(error == null && !done ? SOON : every);
+            pollAfter(error == null && !done ? SOON : interval);
         });
     }
 
-    private void again(Duration pause) {
-        closed |= !runtime.polling().after(pause, this::look);
+    private void pollAfter(Duration pause) {
+        closed |= !runtime.polling().after(pause, this::poll);
     }
 
-    /** @param told the version of the set that the registry infers with */
-    private CompletionStage<Boolean> fetched(String told) {
+    /** @param reported the ontology version that the registry infers with */
+    private CompletionStage<Boolean> fetch(String reported) {
         return registry.listing()
-                .thenCompose(this::fetched)
-                .thenApplyAsync(ontologies -> compiled(ontologies, told), compiling);
+                .thenCompose(this::fetch)
+                .thenApplyAsync(ontologies -> compileVersion(ontologies, reported), compiling);
     }
 
     private static boolean isKnown(Map<String, Ontology> known, OntologyInfo info) {
@@ -115,23 +115,23 @@ final class OntologyMirror {
         return ontology != null && ontology.contentHash().equals(info.contentHash());
     }
 
-    private CompletableFuture<List<Ontology>> fetched(List<OntologyInfo> infos) {
+    private CompletableFuture<List<Ontology>> fetch(List<OntologyInfo> infos) {
         Map<String, Ontology> before = known;
         CompletableFuture<List<Ontology>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (OntologyInfo info : infos) {
-            all = all.thenCompose(so -> {
+            all = all.thenCompose(list -> {
                 Ontology ontology = before.get(info.iri().value());
                 if (ontology != null && isKnown(before, info)) {
-                    so.add(ontology);
-                    return CompletableFuture.completedFuture(so);
+                    list.add(ontology);
+                    return CompletableFuture.completedFuture(list);
                 }
                 return registry.getting(info.iri())
                         .thenApplyAsync(
                                 document -> {
                                     Ontology parsed = SemanticIndex.parse(document);
                                     // A reasoner needs all triples.
-                                    so.add(reasoning.isPresent() ? parsed : parsed.condensed());
-                                    return so;
+                                    list.add(reasoning.isPresent() ? parsed : parsed.condensed());
+                                    return list;
                                 },
                                 compiling);
             });
@@ -140,40 +140,41 @@ final class OntologyMirror {
     }
 
     /**
-     * Puts documents into force, under the scope by which they come to the version that the registry tells: it is set there.
+     * Compiles and publishes the documents. The scope is a setting of the registry, so it is deduced: it is the scope
+     * under which the documents yield the reported version.
      *
-     * @return whether they are in force; otherwise something has changed meanwhile, or differs between nodes
+     * @return false if no scope yields that version, because the documents changed meanwhile or differ between nodes
      */
-    private boolean compiled(List<Ontology> ontologies, String told) {
+    private boolean compileVersion(List<Ontology> ontologies, String reported) {
         Map<String, Ontology> now = new HashMap<>();
         ontologies.forEach(ontology -> now.put(ontology.iri().value(), ontology));
-        boolean isSeen = told.equals(seenVersion) && now.equals(seen) && version.isPresent();
+        boolean isSeen = reported.equals(seenVersion) && now.equals(seen) && version.isPresent();
         known = now;
         seen = now;
-        seenVersion = told;
+        seenVersion = reported;
         if (isSeen) {
-            return true; // nodes differ, and compiling again would not help
+            return true; // The nodes disagree, and compiling again would not help.
         }
         try {
             Closure closure = Closure.of(ontologies, scope);
             for (OntologyScope other : OntologyScope.values()) {
-                if (!closure.version().equals(told) && other != scope) {
-                    Closure under = Closure.of(ontologies, other);
-                    if (under.version().equals(told)) {
-                        closure = under;
+                if (!closure.version().equals(reported) && other != scope) {
+                    Closure candidate = Closure.of(ontologies, other);
+                    if (candidate.version().equals(reported)) {
+                        closure = candidate;
                         scope = other;
                     }
                 }
             }
-            if (!closure.version().equals(told) && version.isEmpty() && mismatches++ < MISMATCHES_MAX) {
+            if (!closure.version().equals(reported) && version.isEmpty() && mismatches++ < MISMATCHES_MAX) {
                 return false;
             }
             if (!version.equals(Optional.of(closure.version()))) {
                 publish(ontologies, closure);
-                version = Optional.of(closure.version()); // once it was taken in
+                version = Optional.of(closure.version()); // Only after the listener has accepted it.
             }
         } catch (InvalidArgument e) {
-            log.warn("the registry's ontologies can't be compiled here", e);
+            log.warn("cannot compile the registry's ontologies", e);
         }
         return true;
     }

@@ -50,10 +50,10 @@ import org.slf4j.LoggerFactory;
 public final class SemanticCopy implements AutoCloseable {
 
     /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
-    static final int HELD_MAX = 1_000;
+    static final int LIVE_QUERIES_MAX = 1_000;
 
     /** Queue capacity of a thread: one task for the entries, one for the ontologies, and a few per query. */
-    private static final int WAITING_MAX = 10 * HELD_MAX;
+    private static final int WAITING_MAX = 10 * LIVE_QUERIES_MAX;
 
     /** How often the registry's ontology version is polled. */
     private static final Duration ONTOLOGIES_EVERY = Duration.ofSeconds(2);
@@ -68,7 +68,7 @@ public final class SemanticCopy implements AutoCloseable {
 
     private final CatalogMirror entries;
     private final Optional<OntologyMirror> ontologies;
-    private final Map<MatchQuery, LiveQuery> held = new ConcurrentHashMap<>();
+    private final Map<MatchQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
 
     /** Completes when the tags have arrived and the first ontology version has been compiled or has failed. */
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -160,19 +160,19 @@ public final class SemanticCopy implements AutoCloseable {
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public SemanticAnswer discover(MatchQuery query) {
-        LiveQuery known = held.get(query);
+        LiveQuery known = liveQueries.get(query);
         if (known != null) {
             Optional<SemanticAnswer> answer = known.answer();
             if (answer.isPresent()) {
                 return flagIfOutdated(answer.get());
             }
         }
-        return runtime.awaitQuery(asked(query));
+        return runtime.awaitQuery(resolve(query));
     }
 
     /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
-        return runtime.callbacks().on(asked(query));
+        return runtime.callbacks().on(resolve(query));
     }
 
     /**
@@ -203,18 +203,18 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<SemanticAnswer> asked(MatchQuery query) {
+    private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
         return ready.thenRun(this::requireOntologies)
-                .thenCompose(done -> held(query)
+                .thenCompose(done -> liveQuery(query)
                         .first()
                         .exceptionallyCompose(error -> Futures.cause(error) instanceof InvalidArgument
-                                ? askedForHosts(query)
+                                ? fetchHosts(query)
                                 : CompletableFuture.failedFuture(Failures.of(error))))
                 .thenApply(this::flagIfOutdated);
     }
 
     /** Fetches the hosts directly, for a result that is too large to watch. */
-    private CompletableFuture<SemanticAnswer> askedForHosts(MatchQuery query) {
+    private CompletableFuture<SemanticAnswer> fetchHosts(MatchQuery query) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         TagIndex over = index;
@@ -225,25 +225,25 @@ public final class SemanticCopy implements AutoCloseable {
                                 result, hosts, over.closure().version(), false)));
     }
 
-    private LiveQuery held(MatchQuery query) {
-        LiveQuery known = held.get(query);
+    private LiveQuery liveQuery(MatchQuery query) {
+        LiveQuery known = liveQueries.get(query);
         if (known != null) {
             return known;
         }
         makeRoom();
-        return held.computeIfAbsent(query, fresh -> {
-            LiveQuery made = new LiveQuery(runtime, query, thread, () -> index);
-            made.refreshSoon();
-            return made;
+        return liveQueries.computeIfAbsent(query, fresh -> {
+            LiveQuery created = new LiveQuery(runtime, query, thread, () -> index);
+            created.refreshSoon();
+            return created;
         });
     }
 
     private void makeRoom() {
-        if (held.size() >= HELD_MAX) {
-            held.values().stream()
+        if (liveQueries.size() >= LIVE_QUERIES_MAX) {
+            liveQueries.values().stream()
                     .min(Comparator.comparingLong(LiveQuery::usedNanos))
                     .ifPresent(oldest -> {
-                        held.remove(oldest.query(), oldest);
+                        liveQueries.remove(oldest.query(), oldest);
                         oldest.close();
                     });
         }
@@ -314,7 +314,7 @@ public final class SemanticCopy implements AutoCloseable {
     private void refreshQueries() {
         if (hasEntries && (hasOntologies || reasoningFailure != null)) {
             ready.complete(null);
-            new ArrayList<>(held.values()).forEach(each -> each.refresh(index));
+            new ArrayList<>(liveQueries.values()).forEach(each -> each.refresh(index));
         }
     }
 
@@ -323,7 +323,7 @@ public final class SemanticCopy implements AutoCloseable {
     public void close() {
         entries.close();
         ontologies.ifPresent(OntologyMirror::close);
-        held.values().forEach(LiveQuery::close);
+        liveQueries.values().forEach(LiveQuery::close);
         compiler.shutdownNow();
         thread.shutdownNow();
     }

@@ -42,7 +42,7 @@ final class RegistryStatus {
                 .withCause(error);
     }
 
-    static Status nobody(TagbahnTarget target) {
+    static Status noInstances(TagbahnTarget target) {
         return Status.UNAVAILABLE.withDescription("no live instance of " + target.hosts());
     }
 }

@@ -84,7 +84,7 @@ final class TagbahnNameResolver extends NameResolver {
             borrowed = lender.get();
         } catch (RuntimeException e) {
             // Throwing would break the channel permanently. A reported error makes it refresh with backoff.
-            tell(StatusOr.fromStatus(RegistryStatus.noClient(e, target)), null);
+            publishResult(StatusOr.fromStatus(RegistryStatus.noClient(e, target)), null);
             return;
         }
         loan = borrowed;
@@ -101,7 +101,7 @@ final class TagbahnNameResolver extends NameResolver {
                 }
             });
         } catch (RegistryException e) {
-            tell(StatusOr.fromStatus(RegistryStatus.of(e, target)), null);
+            publishResult(StatusOr.fromStatus(RegistryStatus.of(e, target)), null);
         }
     }
 
@@ -152,8 +152,8 @@ final class TagbahnNameResolver extends NameResolver {
         }
         taken = resolution;
         List<EquivalentAddressGroup> groups = resolution.found().groups();
-        tell(
-                groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.nobody(target)) : StatusOr.fromValue(groups),
+        publishResult(
+                groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.noInstances(target)) : StatusOr.fromValue(groups),
                 config);
     }
 
@@ -166,20 +166,20 @@ final class TagbahnNameResolver extends NameResolver {
 
     private void unresolved(RegistryException why) {
         if (listed == null) {
-            tell(StatusOr.fromStatus(RegistryStatus.of(why, target)), null);
+            publishResult(StatusOr.fromStatus(RegistryStatus.of(why, target)), null);
         }
     }
 
-    private void tell(StatusOr<List<EquivalentAddressGroup>> groups, @Nullable ConfigOrError config) {
-        Listener2 told = listener;
-        if (shutdown || told == null) {
+    private void publishResult(StatusOr<List<EquivalentAddressGroup>> groups, @Nullable ConfigOrError config) {
+        Listener2 current = listener;
+        if (shutdown || current == null) {
             return;
         }
         ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddressesOrError(groups);
         if (config != null) {
             result.setServiceConfig(config);
         }
-        Status status = told.onResult2(result.build());
+        Status status = current.onResult2(result.build());
         if (!status.isOk() && groups.hasValue()) {
             taken = null; // deliver them again on the next refresh
         }

@@ -97,30 +97,30 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
     /** @throws IllegalArgumentException if the status is unknown */
     @Override
     public void setStatus(TagbahnRegistration registration, String status) {
-        InstanceStatus word = status(status);
+        InstanceStatus requested = status(status);
         Registration one = kept.get(registration.instance().id());
-        if (one == null || one.state().isFinal() || one.instance().status() == word) {
+        if (one == null || one.state().isFinal() || one.instance().status() == requested) {
             return;
         }
         try {
-            one.updateAsync(one.instance().withStatus(word))
+            one.updateAsync(one.instance().withStatus(requested))
                     .toCompletableFuture()
                     .get(closeTimeout.toNanos(), TimeUnit.NANOSECONDS);
-            log.info("status of {} is now {}", one.id(), word);
+            log.info("status of {} is now {}", one.id(), requested);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), word, e.toString());
+            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), requested, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static InstanceStatus status(String word) {
-        String name = word.strip().toUpperCase(Locale.ROOT).replace('-', '_');
+    private static InstanceStatus status(String requested) {
+        String name = requested.strip().toUpperCase(Locale.ROOT).replace('-', '_');
         try {
             return InstanceStatus.valueOf(name);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "status must be one of UP, DRAINING, OUT_OF_SERVICE, got '" + word + "'", e);
+                    "status must be one of UP, DRAINING, OUT_OF_SERVICE, got '" + requested + "'", e);
         }
     }
 

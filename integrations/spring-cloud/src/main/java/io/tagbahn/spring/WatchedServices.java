@@ -52,7 +52,7 @@ public final class WatchedServices implements AutoCloseable {
     private static final class Service implements AutoCloseable {
         private final String id;
         /** Completes with the first list, or fails with an earlier authorization error, which waiting would not fix. */
-        private final CompletableFuture<List<Instance>> firstWord = new CompletableFuture<>();
+        private final CompletableFuture<List<Instance>> firstUpdate = new CompletableFuture<>();
 
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
@@ -64,13 +64,13 @@ public final class WatchedServices implements AutoCloseable {
             this.watch = InstanceWatch.of(registry, target, new InstanceWatch.Listener() {
                 @Override
                 public void changed(List<Instance> instances) {
-                    firstWord.complete(instances);
+                    firstUpdate.complete(instances);
                 }
 
                 @Override
                 public void failed(RegistryException why) {
                     if (why instanceof Unauthorized) {
-                        firstWord.completeExceptionally(why);
+                        firstUpdate.completeExceptionally(why);
                     }
                 }
             });
@@ -119,7 +119,7 @@ public final class WatchedServices implements AutoCloseable {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return service.firstWord
+        return service.firstUpdate
                 .thenApply(service::asSpring)
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(failure(serviceId, error)));
@@ -169,14 +169,14 @@ public final class WatchedServices implements AutoCloseable {
                 return known;
             }
             CallTarget meaning = meanings.get(serviceId);
-            Service begun = new Service(serviceId, registry, meaning == null ? CallTarget.named(serviceId) : meaning);
-            services.put(serviceId, begun);
+            Service started = new Service(serviceId, registry, meaning == null ? CallTarget.named(serviceId) : meaning);
+            services.put(serviceId, started);
             if (services.size() > servicesMax) {
                 var eldest = services.entrySet().iterator();
                 eldest.next().getValue().close();
                 eldest.remove();
             }
-            return begun;
+            return started;
         }
     }
 

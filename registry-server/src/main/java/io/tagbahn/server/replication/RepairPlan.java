@@ -35,7 +35,7 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
         actual.forEach(digest -> remaining.put(digest.id(), digest));
         List<InstanceId> send = new ArrayList<>();
         List<InstanceId> fetch = new ArrayList<>();
-        List<InstanceDigest> doubted = new ArrayList<>();
+        List<InstanceDigest> toMark = new ArrayList<>();
         int taken = 0;
         for (InstanceDigest wanted : expected) {
             InstanceDigest reported = remaining.remove(wanted.id());
@@ -64,10 +64,10 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
             if (reported.kind() == InstanceDigest.Kind.TOMBSTONE) {
                 fetch.add(reported.id());
             } else {
-                doubted.add(reported);
+                toMark.add(reported);
             }
         }
-        return new RepairPlan(send, fetch, doubted);
+        return new RepairPlan(send, fetch, toMark);
     }
 
     /** A deregistration wins over a registration of the same generation. */
