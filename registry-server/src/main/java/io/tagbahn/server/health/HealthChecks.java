@@ -158,8 +158,8 @@ public final class HealthChecks {
     private void begin(ScheduledProbe turn, long nowNanos, List<HealthEffect> effects) {
         CheckState state = turn.state();
         if (state.probing != 0) {
-            state.overdue = true; // let the running probe finish: its timeout may be as long as the interval and must
-            // count
+            // Let the running probe finish: its timeout may be as long as the interval and must count.
+            state.overdue = true;
             return;
         }
         long interval = state.check().interval().toNanos();

@@ -612,6 +612,6 @@ class SparqlTest {
         assertRefused(get("SELECT * { ?s ?p }"), "line 1, column");
         assertRefused(get("SELECT * { ?s unknown:x ?o }"), "unknown:x");
         assertRefused(send(HttpRequest.newBuilder(at("/v1/sparql"))), "missing");
-        assertRefused(send(HttpRequest.newBuilder(uri("query=ASK%7B%7D&query=ASK%7B%7D"))), "2 times");
+        assertRefused(send(HttpRequest.newBuilder(uri("query=ASK%7B%7D&query=ASK%7B%7D"))), "got 2 values");
     }
 }
