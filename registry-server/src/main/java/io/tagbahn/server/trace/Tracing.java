@@ -82,7 +82,7 @@ public final class Tracing implements AutoCloseable {
      * Starts a server span for an incoming call.
      *
      * @param name the operation name
-     * @param traceParent the caller's {@code traceparent} value; ignored if it is malformed
+     * @param traceParent the caller's W3C Trace Context header; ignored if it is malformed
      * @return the span, or null if the call is not sampled
      */
     public @Nullable Span startServerSpan(String name, Optional<String> traceParent) {
