@@ -85,7 +85,7 @@ public sealed interface HealthProbe {
             case "http" -> new Http(equals < 0 ? "/" : rest, "");
             case "grpc" -> new Grpc(rest);
             default ->
-                throw new InvalidArgument("check", "must be one of tcp, http=/PATH, grpc=SERVICE, got '" + text + "'");
+                throw new InvalidArgument("check", "must be tcp, http=/PATH or grpc[=SERVICE], got '" + text + "'");
         };
     }
 

@@ -23,7 +23,11 @@ public record HostPort(Host host, int port) {
         }
         String host = text.substring(0, colon);
         if (host.indexOf(':') >= 0 && !host.startsWith("[")) {
-            throw new InvalidArgument("host", "an IPv6 address with a port needs brackets: [ADDRESS]:PORT");
+            throw new InvalidArgument(
+                    "host",
+                    text.contains("://")
+                            ? "use HOST:PORT, without a scheme such as http://"
+                            : "an IPv6 address with a port needs brackets: [ADDRESS]:PORT");
         }
         String digits = text.substring(colon + 1);
         if (digits.isEmpty() || digits.length() > 5 || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {

@@ -44,7 +44,7 @@ public record Iri(String value) implements Tag, Term {
         if (colon < 0) {
             return text.startsWith("_:")
                     ? "is a blank node, which has no meaning outside its document"
-                    : "is not an absolute IRI: it has no scheme";
+                    : "must be an absolute IRI, with a scheme such as https";
         }
         int length = text.length();
         for (int i = colon + 1; i < length; i++) {

@@ -38,7 +38,7 @@ final class TagText {
             String problem = Iri.problem(text);
             if (problem != null) {
                 throw new InvalidArgument(
-                        "pattern", problem + " (a pattern is an absolute IRI, or three terms, each of which may be *)");
+                        "pattern", problem + " (a query is one IRI, or three terms with * as a wildcard)");
             }
             return new TagPattern.Concept(new Iri(text));
         }

@@ -94,8 +94,8 @@ final class AxiomReader {
         }
         if (foreignCount > 0) {
             String fate = scope == OntologyScope.OWN_NAMESPACE ? "ignored" : "applied";
-            warnings.add(fate + ": " + foreignCount + " axioms about terms outside <"
-                    + ontology.iri().value() + ">, such as " + foreignExample);
+            warnings.add(fate + " " + foreignCount + (foreignCount == 1 ? " axiom" : " axioms")
+                    + " about terms outside <" + ontology.iri().value() + ">, such as " + foreignExample);
         }
     }
 }

@@ -200,8 +200,8 @@ class ClosureTest {
                 .hasSize(2);
         assertThat(TagIndex.of(own, tags).match(MatchQuery.of(pattern)).matches())
                 .hasSize(1);
-        assertThat(everything.warnings()).singleElement().asString().contains("applied: 1 axioms");
-        assertThat(own.warnings()).singleElement().asString().contains("ignored: 1 axioms");
+        assertThat(everything.warnings()).singleElement().asString().contains("applied 1 axiom about");
+        assertThat(own.warnings()).singleElement().asString().contains("ignored 1 axiom about");
         assertThat(own.version()).isNotEqualTo(everything.version());
     }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
             "",
             "A node with Thrift port P also uses P+1 for other nodes and P+3 for HTTP.",
             "",
-            "Example:",
+            "Examples:",
             "  tagbahn cluster --nodes 3 --data-dir nodes",
             "  tagbahn cluster --nodes 3 --keys keys"
         })

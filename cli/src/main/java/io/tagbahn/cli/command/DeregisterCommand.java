@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
             "Exits with 1 if the instance is not registered.",
             "",
             "Example:",
-            "  tagbahn deregister --id books/10.0.0.5:8080"
+            "  tagbahn deregister --id cards/10.0.0.5:8080"
         })
 public final class DeregisterCommand implements Callable<Integer> {
 

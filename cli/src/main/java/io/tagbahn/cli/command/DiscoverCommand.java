@@ -140,8 +140,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(
             names = "--ontology",
             paramLabel = "FILE",
-            description = "Use this ontology instead of the registry's: .ttl .nt .rdf .owl .xml .jsonld. Implies"
-                    + " --infer client. Repeatable.")
+            description =
+                    "Use this Turtle, N-Triples, RDF/XML or JSON-LD file instead of the registry's ontologies. Implies"
+                            + " --infer client. Repeatable.")
     private List<Path> ontologies = new ArrayList<>();
 
     @Mixin

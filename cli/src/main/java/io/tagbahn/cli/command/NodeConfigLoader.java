@@ -55,7 +55,7 @@ final class NodeConfigLoader {
         try {
             return Settings.readFile(file);
         } catch (NoSuchFileException e) {
-            throw new UsageError("no such file: --config " + file);
+            throw new UsageError("--config: no such file: " + file);
         } catch (CharacterCodingException e) {
             throw new UsageError("--config " + file + " is not valid UTF-8");
         } catch (IOException e) {

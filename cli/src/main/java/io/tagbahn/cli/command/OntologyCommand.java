@@ -80,6 +80,10 @@ public final class OntologyCommand implements Callable<Integer> {
             return json.isEnabled();
         }
 
+        static String count(long number, String singular, String plural) {
+            return number + " " + (number == 1 ? singular : plural);
+        }
+
         static Iri iri(String text) {
             String bare = text.startsWith("<") && text.endsWith(">") ? text.substring(1, text.length() - 1) : text;
             try {
@@ -133,11 +137,12 @@ public final class OntologyCommand implements Callable<Integer> {
         private void print(OntologyReceipt receipt) {
             OntologyInfo info = receipt.info();
             Output out = environment().out();
-            out.line(info.iri().value() + (dryRun ? ", dry run: " : ", stored: ") + info.triples() + " triples, "
-                    + info.concepts() + " concepts, " + info.properties() + " properties");
+            out.line(info.iri().value() + (dryRun ? ", dry run: " : ", stored: ")
+                    + count(info.triples(), "triple", "triples") + ", " + count(info.concepts(), "concept", "concepts")
+                    + ", " + count(info.properties(), "property", "properties"));
             receipt.effect().ifPresent(effect -> {
-                out.line(effect.tagsGaining() + " registered tags would match more queries, " + effect.tagsLosing()
-                        + " fewer");
+                out.line(count(effect.tagsGaining(), "registered tag", "registered tags")
+                        + " would match more queries, " + effect.tagsLosing() + " fewer");
                 effect.examples().forEach(example -> out.line("  " + example));
             });
             receipt.warnings().forEach(environment()::printStatus);
@@ -212,9 +217,9 @@ public final class OntologyCommand implements Callable<Integer> {
                     rows.add(List.of(
                             info.iri().value(),
                             "version " + info.version(),
-                            info.triples() + " triples",
-                            info.concepts() + " concepts",
-                            info.properties() + " properties"));
+                            count(info.triples(), "triple", "triples"),
+                            count(info.concepts(), "concept", "concepts"),
+                            count(info.properties(), "property", "properties")));
                 }
                 Table.print(environment().out(), rows);
             }

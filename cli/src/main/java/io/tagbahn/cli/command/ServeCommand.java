@@ -57,7 +57,7 @@ public final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "Listen on this address; port 0 picks a free port. Default: 127.0.0.1:21300.")
+            description = "Serve Thrift clients on this address; port 0 picks a free port. Default: 127.0.0.1:21300.")
     private @Nullable String listen;
 
     @HelpGroup(Section.CLUSTER)

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "The override takes precedence over the instance's own status and survives "
                     + "re-registration; 'up' clears it. Lookups return only instances that are up."
         },
-        footer = {"", "Example:", "  tagbahn set-status --id books/10.0.0.5:8080 draining --reason 'kernel update'"})
+        footer = {"", "Example:", "  tagbahn set-status --id cards/10.0.0.5:8080 draining --reason 'kernel update'"})
 public final class SetStatusCommand implements Callable<Integer> {
 
     /** The statuses that the command accepts. */

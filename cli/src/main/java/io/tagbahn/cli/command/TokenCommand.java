@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "docs/security.md explains scopes and limits.",
             "",
             "Example:",
-            "  tagbahn token bootstrap --out operator"
+            "  tagbahn token bootstrap --out operator.token"
         })
 public final class TokenCommand implements Callable<Integer> {
 
@@ -154,7 +154,7 @@ public final class TokenCommand implements Callable<Integer> {
                 "Requires write access to a local node's data directory instead of a token. The node "
                         + "imports and replicates the token within a second, or when it next starts."
             },
-            footer = {"", "Example:", "  tagbahn token bootstrap --data-dir /var/lib/tagbahn --out operator"})
+            footer = {"", "Example:", "  tagbahn token bootstrap --data-dir /var/lib/tagbahn --out operator.token"})
     public static final class Bootstrap implements Callable<Integer> {
 
         private final Environment environment;
@@ -219,7 +219,7 @@ public final class TokenCommand implements Callable<Integer> {
                 "",
                 "Examples:",
                 "  tagbahn token create --scope read",
-                "  tagbahn token create --scope read,register --name orders --concept https://shop.example/ns#Order"
+                "  tagbahn token create --scope read,register --name cards --concept https://shop.example/ns#Payment"
             })
     public static final class Create implements Callable<Integer> {
 

@@ -78,8 +78,9 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
-                    Optional.of("the request timed out and is safe to retry; try a longer --timeout, "
-                            + "or --tls or --tls-ca FILE if the node uses TLS"));
+                    Optional.of(
+                            "no response arrived; it is safe to retry. Check that --registry is a Thrift port "
+                                    + "(21300 by default), try a longer --timeout, or pass --tls or --tls-ca FILE if the node uses TLS"));
         }
         if (error instanceof NotReady notReady) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(retryHint(notReady.retryAfter())));
@@ -100,7 +101,8 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
-                    Optional.of("check that a Tagbahn node runs at that address, and see its log"));
+                    Optional.of(
+                            "check that --registry is a node's Thrift port (21300 by default), and see the node's log"));
         }
         if (error instanceof UncheckedIOException io) {
             return ofSystem(io);

@@ -102,8 +102,8 @@ final class OntologyReview {
         warnings.addAll(draft.after().oddities(draft.ontology()));
         if (tagsUnknown > 0) {
             List<String> some = unknown.stream().limit(UNKNOWN_TERMS_MAX).toList();
-            warnings.add(tagsUnknown + " registered tags use terms that no ontology defines, such as "
-                    + String.join(", ", some));
+            warnings.add(tagsUnknown + (tagsUnknown == 1 ? " registered tag uses" : " registered tags use")
+                    + " terms that no ontology defines, such as " + String.join(", ", some));
         }
         if (degraded) {
             warnings.add("some registered tags could not be checked");

@@ -430,9 +430,9 @@ class InferenceTest {
                 .anyMatch(text -> text.contains("a cycle: 3 terms") && text.contains("<" + EX + "A>"))
                 .anyMatch(text -> text.contains("<" + EX + "E> is under both") && text.contains("owl:disjointWith"))
                 .anyMatch(text -> text.contains("reserved vocabulary"))
-                .anyMatch(text -> text.contains("applied: 1 axioms about terms outside"))
+                .anyMatch(text -> text.contains("applied 1 axiom about terms outside"))
                 .anyMatch(text -> text.contains("imports <http://example.net/imported>"))
-                .anyMatch(text -> text.contains("1 registered tags use terms that no ontology defines")
+                .anyMatch(text -> text.contains("1 registered tag uses terms that no ontology defines")
                         && text.contains("<" + EX + "Nowhere>"));
         assertThat(tags(whole("n1", EX + "A"))).as("owl:Thing is under nothing").isEmpty();
     }

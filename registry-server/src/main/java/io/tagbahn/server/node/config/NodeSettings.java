@@ -71,7 +71,7 @@ public final class NodeSettings {
         try {
             return text.equalsIgnoreCase("off") ? Optional.empty() : Optional.of(ListenAddress.parse(text));
         } catch (InvalidArgument e) {
-            throw Setting.invalidValue("must be HOST:PORT or off; " + e.field() + " " + e.reason());
+            throw Setting.invalidValue("must be an address or off (" + e.field() + ": " + e.reason() + ")");
         }
     }
 
