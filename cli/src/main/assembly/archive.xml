@@ -26,6 +26,7 @@
         <include>integrations/plain-java/src/main/**</include>
         <include>integrations/*-example/src/main/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
+        <include>thrift/src/main/thrift/tagbahn.thrift</include>
       </includes>
       <excludes>
         <exclude>**/node_modules/**</exclude>

@@ -12,10 +12,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the root launcher in a checkout whose build takes a second and leaves a marker file. */
+@Tag("slow")
 final class LauncherIT {
 
     private static final String BUILD = """

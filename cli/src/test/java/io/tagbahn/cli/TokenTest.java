@@ -35,10 +35,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens and TLS, used from the command line and the client library. */
+@Tag("slow")
 class TokenTest {
 
     private static final String CONCEPT = "http://example.org/obras#Obra";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtagbahn.differential.cases=N} runs N times as many cases.
  */
+@org.junit.jupiter.api.Tag("slow")
 class DifferentialTest {
 
     private static final int CASES = Integer.getInteger("tagbahn.differential.cases", 1);

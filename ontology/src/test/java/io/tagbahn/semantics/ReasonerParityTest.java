@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jena's RDFS reasoner against the default, on schema.org and the DBpedia ontology. */
+@org.junit.jupiter.api.Tag("slow")
 class ReasonerParityTest {
 
     @ParameterizedTest

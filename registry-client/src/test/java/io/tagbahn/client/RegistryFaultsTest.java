@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Broken links and nodes that die, hang or start late, over real connections. */
+@org.junit.jupiter.api.Tag("slow")
 class RegistryFaultsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(2);

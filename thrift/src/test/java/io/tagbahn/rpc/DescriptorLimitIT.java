@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** A server with a low file descriptor limit and more connections than that. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the limit is set by ulimit")
+@Tag("slow")
 class DescriptorLimitIT {
 
     private static final int FILES_MAX = 160;

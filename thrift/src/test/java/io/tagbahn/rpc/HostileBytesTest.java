@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.thrift.protocol.TMessageType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Malformed and forged input must not exhaust memory or affect other calls. */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 class HostileBytesTest {
 
     private static final int FORGED_VALUES = 3;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates nodes that run health checks. The test controls which node can reach which service. */
+@org.junit.jupiter.api.Tag("slow")
 class HealthSimulationTest {
 
     private static final int NODES = 5;

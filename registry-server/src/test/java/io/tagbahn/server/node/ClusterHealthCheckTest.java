@@ -27,10 +27,12 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Health checks of real servers, observed through lookups. */
+@Tag("slow")
 class ClusterHealthCheckTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

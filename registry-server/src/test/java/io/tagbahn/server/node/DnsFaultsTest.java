@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.xbill.DNS.Cache;
@@ -31,6 +32,7 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** Regression tests for DNS faults reported in other registries, over real sockets. */
+@Tag("slow")
 class DnsFaultsTest {
 
     private static final int HEADER_BYTES = 12;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with cluster keys, over loopback sockets. */
 @Tag("new-jdk")
+@Tag("slow")
 final class EncryptedClusterTest {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);

@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unauthenticated traffic to the member ports of clusters with and without keys. */
+@Tag("slow")
 final class HostileMembersTest {
 
     private static final String CLUSTER = "tagbahn";

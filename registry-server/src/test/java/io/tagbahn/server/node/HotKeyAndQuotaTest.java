@@ -22,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node behaviour under load, tested over Thrift. */
+@Tag("slow")
 class HotKeyAndQuotaTest {
 
     private static final String TAG = "http://example.org/tags#wanted";

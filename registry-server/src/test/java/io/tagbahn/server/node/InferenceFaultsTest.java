@@ -53,10 +53,12 @@ import org.apache.thrift.transport.TSocket;
 import org.apache.thrift.transport.layered.TFramedTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regression tests for ontology and watch faults reported in similar systems. */
+@Tag("slow")
 class InferenceFaultsTest {
 
     private static final String IRI = "http://example.org/f";

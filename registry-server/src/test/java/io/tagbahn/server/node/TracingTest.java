@@ -28,10 +28,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Traces of calls to three nodes, as a collector sees them. */
+@Tag("slow")
 class TracingTest {
 
     private static final String CLIENT_SPAN = "00f067aa0ba902b7";

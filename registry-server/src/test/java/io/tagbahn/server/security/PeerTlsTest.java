@@ -33,10 +33,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between nodes, and the rejection of other connections. */
+@Tag("slow")
 final class PeerTlsTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);

@@ -34,12 +34,14 @@ import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Probes real servers that respond correctly, incorrectly or not at all. */
+@Tag("slow")
 class NettyProberTest {
 
     private static final ProbeTargets HERE = new ProbeTargets(List.of(), List.of(), true);
