@@ -22,6 +22,10 @@ final class MicroRun {
         for (JsonElement each : JsonParser.parseString(json).getAsJsonArray()) {
             JsonObject benchmark = each.getAsJsonObject();
             JsonObject metric = benchmark.getAsJsonObject("primaryMetric");
+            if (!metric.has("rawData")) {
+                // JMH's sample mode writes a histogram instead. Only average times are compared.
+                continue;
+            }
             String name = name(benchmark);
             run.units.put(name, metric.get("scoreUnit").getAsString());
             List<Double> ofForks = new ArrayList<>();

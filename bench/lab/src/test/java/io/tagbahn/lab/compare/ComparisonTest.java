@@ -142,4 +142,15 @@ final class ComparisonTest {
         assertThat(run.medians("StoreMicro.lookup")).containsExactly(7.5);
         assertThat(run.medians("unknown")).isEmpty();
     }
+
+    @Test
+    void sampleModeResultDoesNotReplaceTheAverageTime() {
+        MicroRun run = MicroRun.parse("""
+                [{"benchmark": "io.tagbahn.client.calls.HostChoiceMicro.chooseHost", "mode": "avgt",
+                  "primaryMetric": {"scoreUnit": "ns/op", "rawData": [[7.5]]}},
+                 {"benchmark": "io.tagbahn.client.calls.HostChoiceMicro.chooseHost", "mode": "sample",
+                  "primaryMetric": {"scoreUnit": "ns/op", "rawDataHistogram": [[[[742.0, 2]]]]}}]
+                """);
+        assertThat(run.medians("HostChoiceMicro.chooseHost")).containsExactly(7.5);
+    }
 }
