@@ -44,6 +44,7 @@ import static io.tagbahn.architecture.Packages.SERVICE;
 import static io.tagbahn.architecture.Packages.SPARQL_EDGE;
 import static io.tagbahn.architecture.Packages.STORE;
 import static io.tagbahn.architecture.Packages.SWIM;
+import static io.tagbahn.architecture.Packages.TEXT;
 import static io.tagbahn.architecture.Packages.THRIFT;
 import static io.tagbahn.architecture.Packages.THRIFT_EDGE;
 import static io.tagbahn.architecture.Packages.WIRE;
@@ -76,6 +77,14 @@ final class DependencyDirectionTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(MODEL, "java..", "org.jspecify..");
+
+    @ArchTest
+    static final ArchRule textDependsOnTheJdkOnly = classes()
+            .that()
+            .resideInAPackage(TEXT)
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(TEXT, "java..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule semanticsDependsOnTheModelOnly = noClasses()

@@ -6,6 +6,7 @@ final class Packages {
 
     static final String MODEL = "io.tagbahn.model..";
     static final String SEMANTICS = "io.tagbahn.semantics..";
+    static final String TEXT = "io.tagbahn.text..";
     static final String THRIFT = "io.tagbahn.thrift..";
     static final String WIRE = "io.tagbahn.wire..";
     static final String RPC = "io.tagbahn.rpc..";

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.text;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A text file as any editor or shell saves it: UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and with LF,
+ * CRLF or CR line ends. Decoding is strict, so a legacy encoding is an error and never a replacement character.
+ */
+public final class TextFile {
+
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+    private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
+    private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
+
+    private final String name;
+    private final String text;
+
+    private TextFile(String name, String text) {
+        this.name = name;
+        this.text = text;
+    }
+
+    /**
+     * Reads a file, which may be a pipe.
+     *
+     * @throws BadTextFile if it cannot be read, is larger than {@code bytesMax} or is not Unicode text
+     */
+    public static TextFile read(Path file, int bytesMax) throws BadTextFile {
+        return decode(file.toString(), readBytes(file, bytesMax));
+    }
+
+    /**
+     * Reads a stream to its end and leaves it open.
+     *
+     * @param name what error messages call the stream
+     * @throws BadTextFile if it cannot be read, is larger than {@code bytesMax} or is not Unicode text
+     */
+    public static TextFile read(String name, InputStream in, int bytesMax) throws BadTextFile {
+        return decode(name, readBytes(name, in, bytesMax));
+    }
+
+    /**
+     * Reads a file without decoding it, for formats that may also be binary or compressed.
+     *
+     * @throws BadTextFile if it cannot be read or is larger than {@code bytesMax}
+     */
+    public static byte[] readBytes(Path file, int bytesMax) throws BadTextFile {
+        try (InputStream in = Files.newInputStream(file)) {
+            return readBytes(file.toString(), in, bytesMax);
+        } catch (BadTextFile e) {
+            throw e;
+        } catch (IOException e) {
+            throw new BadTextFile(file.toString(), e);
+        }
+    }
+
+    private static byte[] readBytes(String name, InputStream in, int bytesMax) throws BadTextFile {
+        try {
+            byte[] bytes = in.readNBytes(bytesMax);
+            if (bytes.length < bytesMax || in.read() < 0) {
+                return bytes;
+            }
+        } catch (IOException e) {
+            throw new BadTextFile(name, e);
+        }
+        throw new BadTextFile(name, "larger than the limit of " + bytesMax + " bytes");
+    }
+
+    /**
+     * Decodes a file's content.
+     *
+     * @param name what error messages call the content
+     * @throws BadTextFile with the line of the first byte that is invalid in the {@linkplain #charset detected encoding}
+     */
+    public static TextFile decode(String name, byte[] bytes) throws BadTextFile {
+        Charset charset = charset(bytes);
+        CharsetDecoder decoder = charset.newDecoder();
+        CharBuffer chars = CharBuffer.allocate(bytes.length);
+        boolean invalid = decoder.decode(ByteBuffer.wrap(bytes), chars, true).isError();
+        chars.flip();
+        if (invalid) {
+            long line = (chars + "x").lines().count();
+            throw new BadTextFile(name + ":" + line, "not valid " + charset + "; save the file as UTF-8");
+        }
+        return new TextFile(name, withoutByteOrderMarks(chars.toString()));
+    }
+
+    /**
+     * Detects the encoding from the byte order mark or, without one, from the zero bytes of an ASCII first character (RFC
+     * 4627, section 3). Anything else is UTF-8.
+     */
+    public static Charset charset(byte[] bytes) {
+        int first = unit(bytes, 0);
+        int second = unit(bytes, 2);
+        if (first == 0 && (second == 0xFEFF || isAscii(second))) {
+            return UTF_32BE;
+        } else if (first == 0xFFFE || ((first & 0xFF) == 0 && isAscii(first >> 8))) {
+            return second == 0 ? UTF_32LE : StandardCharsets.UTF_16LE;
+        }
+        return first == 0xFEFF || isAscii(first) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+    }
+
+    /** Returns two bytes as a big-endian number, or -1 past the end. */
+    private static int unit(byte[] bytes, int offset) {
+        return offset + 1 < bytes.length ? (bytes[offset] & 0xFF) << 8 | (bytes[offset + 1] & 0xFF) : -1;
+    }
+
+    private static boolean isAscii(int unit) {
+        return unit > 0 && unit < 0x80;
+    }
+
+    private static String withoutByteOrderMarks(String text) {
+        int start = 0;
+        while (start < text.length() && text.charAt(start) == BYTE_ORDER_MARK) {
+            start++;
+        }
+        return text.substring(start);
+    }
+
+    /** Returns the content without the byte order mark, and with its line ends as written. */
+    public String text() {
+        return text;
+    }
+
+    /** Returns the content without the byte order mark, and with LF for every line end. */
+    public String textWithLineFeeds() {
+        return text.replace("\r\n", "\n").replace('\r', '\n');
+    }
+
+    /** Returns every line, blank ones too. A byte order mark in mid-file, as {@code cat a b} leaves it, is removed. */
+    public Iterable<Line> lines() {
+        return this::lineIterator;
+    }
+
+    private Iterator<Line> lineIterator() {
+        AtomicInteger number = new AtomicInteger();
+        return text.lines()
+                .map(line -> new Line(name, number.incrementAndGet(), withoutByteOrderMarks(line)))
+                .iterator();
+    }
+
+    /** Returns the exception that rejects the file as a whole. */
+    public BadTextFile error(String reason) {
+        return new BadTextFile(name, reason);
+    }
+}
