@@ -38,6 +38,7 @@
     <module>bom</module>
     <module>ontology</module>
     <module>thrift</module>
+    <module>bench/history</module>
     <module>registry-server</module>
     <module>registry-client</module>
     <module>bench</module>
@@ -123,6 +124,11 @@
       <dependency>
         <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-history</artifactId>
         <version>${project.version}</version>
       </dependency>
 

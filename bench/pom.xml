@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-history</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-registry-server</artifactId>
     </dependency>
     <dependency>

@@ -81,6 +81,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-history</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.opentelemetry.proto</groupId>
       <artifactId>opentelemetry-proto</artifactId>
       <scope>test</scope>

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.history;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Records the operations of all clients on one clock, for {@link #check}. Thread-safe.
+ *
+ * <p>Call a method just before sending the request, and complete the returned object just after the response arrives.
+ * A write that is never completed has an unknown outcome; a read that is never completed is ignored. The argument
+ * {@code via} names the node that got the request, and appears only in reports.
+ */
+public final class History {
+
+    /** Maximum recorded operations and entries of results. It keeps the history within about a gigabyte. */
+    static final int SIZE_MAX = 10_000_000;
+
+    private final LongSupplier ticker;
+    private final long originNanos;
+    private final List<Write> writes = new ArrayList<>();
+    private final List<Result> results = new ArrayList<>();
+    private final List<Partition> partitions = new ArrayList<>();
+    private final List<Interval> losses = new ArrayList<>();
+    private final List<Violation.Event> events = new ArrayList<>();
+    private int size;
+
+    /** @param ticker a monotonic clock in nanoseconds */
+    public History(LongSupplier ticker) {
+        this.ticker = ticker;
+        this.originNanos = ticker.getAsLong();
+    }
+
+    /** Returns the time since the history began. */
+    long nowNanos() {
+        return ticker.getAsLong() - originNanos;
+    }
+
+    /**
+     * Begins a registration that replaces any earlier one.
+     *
+     * @param entries the service name and all tags, spelled as lookups spell them
+     */
+    public Write register(String via, String instance, Set<String> entries, Duration lease) {
+        return add(new Write(this, Write.Kind.REGISTER, via, instance, entries, lease));
+    }
+
+    public Write deregister(String via, String instance) {
+        return add(new Write(this, Write.Kind.DEREGISTER, via, instance, Set.of(), Duration.ZERO));
+    }
+
+    /** Begins setting a status override that hides the instance from lookups, or clearing it. */
+    public Write override(String via, String instance, boolean hidden) {
+        Write.Kind kind = hidden ? Write.Kind.HIDE : Write.Kind.SHOW;
+        return add(new Write(this, kind, via, instance, Set.of(), Duration.ZERO));
+    }
+
+    private synchronized Write add(Write write) {
+        grow(1);
+        writes.add(write);
+        return write;
+    }
+
+    /** Begins a lookup, a concept query or a listing. */
+    public Read read(String via) {
+        return new Read(this, via, nowNanos());
+    }
+
+    /**
+     * Records the current value of a watch. It is checked as a complete result whatever its flags say.
+     *
+     * @param delay how far the watch may lag behind
+     */
+    public void watchValue(String via, String entry, Collection<String> instances, Duration delay) {
+        new Read(this, "watch at " + via, nowNanos() - delay.toNanos()).found(Map.of(entry, instances));
+    }
+
+    synchronized void add(Result result) {
+        grow(1
+                + result.instancesByEntry().size()
+                + result.listing().map(all -> all.listed().size()).orElse(0));
+        results.add(result);
+    }
+
+    /** Begins a time in which messages between running nodes are lost. */
+    public synchronized Partition partition(String description) {
+        event("partition: " + description);
+        Partition partition = new Partition(this);
+        partitions.add(partition);
+        return partition;
+    }
+
+    /**
+     * Records that all registrations may be lost, as in a restart of the whole cluster. Status overrides must survive.
+     * Call it just before the fault.
+     *
+     * @param during registrations that begin within this time may be lost too
+     */
+    public synchronized void registrationsLost(Duration during) {
+        long nowNanos = nowNanos();
+        losses.add(new Interval(nowNanos, nowNanos + during.toNanos()));
+    }
+
+    /** Notes a fault, so that reports can show what preceded a violation. It does not affect the checks. */
+    public synchronized void event(String description) {
+        grow(1);
+        events.add(new Violation.Event(nowNanos(), description));
+    }
+
+    private void grow(int count) {
+        if (size > SIZE_MAX - count) {
+            throw new IllegalStateException("a history holds at most " + SIZE_MAX + " operations and result entries");
+        }
+        size += count;
+    }
+
+    /** Checks all results recorded so far. */
+    public synchronized Report check() {
+        List<Interval> partitioned =
+                partitions.stream().map(Partition::interval).toList();
+        return new Checker(writes, partitioned, losses, events).check(results);
+    }
+}

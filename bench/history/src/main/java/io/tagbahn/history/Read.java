@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.history;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A read in progress. Complete it with exactly one of the methods. */
+public final class Read {
+
+    private final History history;
+    private final String via;
+    private final long startNanos;
+
+    Read(History history, String via, long startNanos) {
+        this.history = history;
+        this.via = via;
+        this.startNanos = startNanos;
+    }
+
+    /**
+     * Records a result that does not say that it may be missing instances.
+     *
+     * @param instancesByEntry the instance ids for every entry that the request covered, also those with none
+     */
+    public void found(Map<String, ? extends Collection<String>> instancesByEntry) {
+        Map<String, Set<String>> copy = new HashMap<>();
+        instancesByEntry.forEach((entry, instances) -> copy.put(entry, Set.copyOf(instances)));
+        history.add(new Result(via, interval(), true, Map.copyOf(copy), Optional.empty()));
+    }
+
+    /** Records a listing, over all its pages, of the entries with a prefix. No page said that it may be incomplete. */
+    public void listed(String prefix, Collection<String> entries) {
+        Result.Listing listing = new Result.Listing(prefix, Set.copyOf(entries));
+        history.add(new Result(via, interval(), true, Map.of(), Optional.of(listing)));
+    }
+
+    /** Records an error, or a result that says that it may be missing instances. It is only counted. */
+    public void incomplete() {
+        history.add(new Result(via, interval(), false, Map.of(), Optional.empty()));
+    }
+
+    private Interval interval() {
+        return new Interval(startNanos, history.nowNanos());
+    }
+}

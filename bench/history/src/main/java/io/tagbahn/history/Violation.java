@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.history;
+
+import java.util.List;
+
+/**
+ * A result that no order of the recorded writes explains.
+ *
+ * @param atNanos when the result arrived, since the history began
+ * @param evidence the instance's last writes and the last faults, one line each
+ */
+public record Violation(Kind kind, String instance, String entry, long atNanos, String summary, List<String> evidence) {
+
+    /** The guarantee that was broken. */
+    public enum Kind {
+        /** A live instance is missing. */
+        MISSING,
+        /** An instance is returned after it was deregistered or lost the entry, or was never registered with it. */
+        RESURRECTED,
+        /** An instance is returned although a status override hides it. */
+        OVERRIDE_IGNORED,
+        /** An instance is missing after its status override was cleared. */
+        OVERRIDE_RETURNED
+    }
+
+    /** A fault that was injected. */
+    record Event(long atNanos, String description) {}
+
+    public Violation {
+        evidence = List.copyOf(evidence);
+    }
+
+    @Override
+    public String toString() {
+        return kind + ": " + summary + "\n  " + String.join("\n  ", evidence);
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A history checker in the style of Jepsen: it records every operation with its start and end, and verifies each
+ * response against the writes that could precede it. The rules are the guarantees of {@code docs/consistency.md}:
+ *
+ * <ol>
+ *   <li>A result that is not marked as possibly incomplete holds every instance whose registration was acknowledged
+ *       before the request began and has not ended. A registration ends when it is replaced or deregistered, or when
+ *       its lease may have expired.
+ *   <li>Such a result holds no instance that was deregistered, or registered again without the entry.
+ *   <li>The last acknowledged status override holds, whether it hides the instance or shows it again.
+ *   <li>A watch's current value meets the same rules, after a delay that the caller states.
+ * </ol>
+ *
+ * <p>Overlapping writes may take effect in either order. A write that failed without a definite answer may take effect
+ * at any later time, so it weakens all later checks of its instance: a workload should move on to a new instance id.
+ * {@link io.tagbahn.history.Report} says how many facts were checked.
+ *
+ * <p>The fault model: fewer than {@code cluster.replicas} nodes are down, paused or recovering at once, unless the
+ * caller {@linkplain io.tagbahn.history.History#registrationsLost says so}. A write that overlaps a {@linkplain
+ * io.tagbahn.history.History#partition partition} counts as complete only once the cluster has converged again.
+ */
+@NullMarked
+package io.tagbahn.history;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.history.Violation.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HistoryTest {
+
+    private static final Duration LEASE = Duration.ofSeconds(10);
+
+    private long nowNanos;
+    private final History history = new History(() -> ++nowNanos);
+
+    private void pass(int seconds) {
+        nowNanos += Duration.ofSeconds(seconds).toNanos();
+    }
+
+    private Write register(String... entries) {
+        return history.register("n0", "a", Set.of(entries), LEASE);
+    }
+
+    private Write registered(String... entries) {
+        Write write = register(entries);
+        write.acknowledged();
+        return write;
+    }
+
+    private void read(String... found) {
+        history.read("n1").found(Map.of("pay", List.of(found)));
+    }
+
+    private List<Kind> violations() {
+        return history.check().violations().stream().map(Violation::kind).toList();
+    }
+
+    @Test
+    void acknowledgedRegistrationMustBeFound() {
+        registered("pay");
+        read("a");
+        history.read("n1").incomplete();
+        assertThat(violations()).isEmpty();
+
+        history.event("kill n3");
+        read();
+
+        Report report = history.check();
+        assertThat(report.mustHold()).isEqualTo(2);
+        assertThat(report.incompleteReads()).isEqualTo(1);
+        assertThat(report.violations()).singleElement().asString().contains("MISSING", "register a [pay]", "kill n3");
+    }
+
+    @Test
+    void readThatOverlapsAWriteMaySeeEitherState() {
+        Write write = register("pay");
+        Read early = history.read("n1");
+        read("a");
+        write.acknowledged();
+        early.found(Map.of("pay", List.of()));
+
+        Write removal = history.deregister("n0", "a");
+        read();
+        read("a");
+        removal.acknowledged();
+
+        assertThat(violations()).isEmpty();
+    }
+
+    @Test
+    void instanceMustBeFoundWhileItIsRegisteredAgainWithTheSameEntry() {
+        registered("pay");
+        register("pay", "eu");
+        read();
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
+    void deregisteredInstanceMustNotReturn() {
+        registered("pay");
+        history.deregister("n0", "a").acknowledged();
+        register("pay").rejected();
+        read("a");
+        assertThat(violations()).containsExactly(Kind.RESURRECTED);
+    }
+
+    @Test
+    void removedEntryAndUnknownInstanceMustNotAppear() {
+        registered("pay");
+        registered("blog");
+        read("a", "b");
+        assertThat(violations()).containsExactly(Kind.RESURRECTED, Kind.RESURRECTED);
+    }
+
+    @Test
+    void writeWithUnknownOutcomeMayTakeEffectAtAnyLaterTime() {
+        register("pay");
+        history.deregister("n0", "a").acknowledged();
+        read();
+        read("a");
+        assertThat(violations()).isEmpty();
+        assertThat(history.check().unknownWrites()).isEqualTo(1);
+    }
+
+    @Test
+    void onlyTimelyHeartbeatsExtendTheLease() {
+        Write write = registered("pay");
+        pass(8);
+        write.heartbeat().run();
+        pass(8);
+        read();
+        Runnable late = write.heartbeat();
+        pass(3);
+        late.run();
+        read();
+        assertThat(history.check().violationCount()).isEqualTo(1);
+    }
+
+    @Test
+    void lastOverrideHoldsAcrossRegistrations() {
+        registered("pay");
+        history.override("n0", "a", true).acknowledged();
+        history.deregister("n0", "a").acknowledged();
+        registered("pay");
+        read();
+        read("a");
+        history.override("n0", "a", false).acknowledged();
+        read("a");
+        read();
+        assertThat(violations()).containsExactly(Kind.OVERRIDE_IGNORED, Kind.OVERRIDE_RETURNED);
+        assertThat(history.check().violationCount()).isEqualTo(2);
+    }
+
+    @Test
+    void partitionDelaysOnlyTheWritesThatOverlapIt() {
+        history.register("n0", "before", Set.of("pay"), LEASE).acknowledged();
+        Partition partition = history.partition("n0 from n1");
+        registered("pay");
+        read();
+        partition.healed(Duration.ofSeconds(2));
+        pass(1);
+        read("before");
+        assertThat(history.check().violations()).extracting(Violation::instance).containsExactly("before");
+
+        pass(2);
+        read("before");
+        assertThat(history.check().violations()).extracting(Violation::instance).containsExactly("before", "a");
+    }
+
+    @Test
+    void heartbeatsDuringAPartitionCountOnlyAfterIt() {
+        Write write = registered("pay");
+        Partition partition = history.partition("n0 from n1");
+        pass(8);
+        write.heartbeat().run();
+        pass(4);
+        read();
+        partition.healed(Duration.ZERO);
+        assertThat(violations()).isEmpty();
+
+        read();
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
+    void lossOfAllNodesEndsRegistrationsButNotOverrides() {
+        registered("pay");
+        history.registrationsLost(Duration.ofSeconds(1));
+        read();
+        history.override("n0", "a", true).acknowledged();
+        history.registrationsLost(Duration.ofSeconds(1));
+        pass(2);
+        registered("pay");
+        read("a");
+        assertThat(violations()).containsExactly(Kind.OVERRIDE_IGNORED);
+    }
+
+    @Test
+    void watchMustCatchUpWithinItsDelay() {
+        registered("pay");
+        pass(1);
+        history.watchValue("n1", "pay", List.of(), Duration.ofSeconds(2));
+        assertThat(violations()).isEmpty();
+
+        pass(2);
+        history.watchValue("n1", "pay", List.of(), Duration.ofSeconds(2));
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
+    void listingMustHoldTheEntriesWithItsPrefix() {
+        registered("pay", "payroll", "blog");
+        history.read("n1").listed("pay", List.of("pay"));
+        assertThat(history.check().violations()).extracting(Violation::entry).containsExactly("payroll");
+    }
+}
