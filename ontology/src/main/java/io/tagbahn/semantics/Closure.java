@@ -26,10 +26,10 @@ import java.util.TreeSet;
  * The compiled subsumption hierarchy of a set of ontologies: which terms are narrower than which. Immutable and
  * thread-safe.
  *
- * <p>Terms are numbered nodes in two hierarchies, one of terms and one of predicates. Each predicate node exists in a
- * forward and a swapped form (subject and object exchanged), so inverse and symmetric properties become equivalences
- * between the two forms. Cycles and equivalences collapse into one class, and distance counts the steps between
- * classes.
+ * <p>Terms are numbered nodes. Each exists in a forward and a swapped form (subject and object exchanged), so inverse
+ * and symmetric properties become equivalences between the two forms. Cycles and equivalences collapse into one class,
+ * and distance counts the steps between classes. Terms and predicates have the same order, except that a predicate does
+ * not match its types.
  *
  * <p>Axioms that place an rdf, rdfs, owl or xsd term under another term are ignored with a warning, because
  * {@code owl:Thing rdfs:subClassOf X} would make everything match.
@@ -94,9 +94,8 @@ public final class Closure {
         Edges edges = new Edges(axioms, nodes);
         this.hasSwaps = edges.hasSwaps();
         this.terms = new Hierarchy(edges.broader(), edges.types());
-        this.predicates = new Hierarchy(
-                hasSwaps ? edges.broaderOfPredicates() : edges.broader(), edges.noTypes(hasSwaps ? 2 : 1));
-        this.namedSwapped = hasSwaps ? namedSwapped() : new BitSet();
+        this.predicates = terms.withTypes(edges.noTypes());
+        this.namedSwapped = hasSwaps ? predicates.classesUnder(this::isNamedSwapped) : new BitSet();
         this.suggester = new TermSuggester(mentioned);
     }
 
@@ -210,15 +209,8 @@ public final class Closure {
      * inverse or symmetric property.
      */
     public boolean answersExchanged(Iri predicate) {
-        int node = hasSwaps ? node(predicate) : NO_NODE;
-        if (node < 0) {
-            return false;
-        }
-        boolean[] found = {false};
-        predicates.forEachAbove(
-                predicateNode(node, false),
-                above -> found[0] |= above % 2 == 1 && !Axiom.isBlank(names.get(above / 2)));
-        return found[0];
+        int node = node(predicate);
+        return node >= 0 && hasNameSwapped(predicates.classOf(node));
     }
 
     /** Returns warnings about a tag: unknown terms, and conflicts with a property's domain or range. */
@@ -310,11 +302,11 @@ public final class Closure {
 
     /** Returns a term's node in the predicate hierarchy. */
     int predicateNode(int node, boolean swapped) {
-        return hasSwaps ? node * 2 + (swapped ? 1 : 0) : node;
+        return hasSwaps && swapped ? names.size() + node : node;
     }
 
     /**
-     * Returns whether a named predicate is equivalent to the swapped form of the given one.
+     * Returns whether a named predicate is equivalent to, or broader than, the swapped form of the given one.
      *
      * @param predicateClass the class of the given predicate's forward form
      */
@@ -324,7 +316,11 @@ public final class Closure {
 
     /** Returns whether a predicate node is the forward form of an IRI. */
     boolean isNamedForward(int predicateNode) {
-        return predicateNode % 2 == 0 && !Axiom.isBlank(names.get(predicateNode / 2));
+        return predicateNode < names.size() && !Axiom.isBlank(names.get(predicateNode));
+    }
+
+    private boolean isNamedSwapped(int predicateNode) {
+        return predicateNode >= names.size() && isNamedForward(predicateNode - names.size());
     }
 
     /** Returns all query terms that any term of the tag matches, in any position, in N-Triples syntax. */
@@ -380,7 +376,11 @@ public final class Closure {
         add(found, term.value(), "");
         int node = node(term);
         if (node >= 0) {
-            terms.forEachAbove(node, above -> add(found, names.get(above), ""));
+            terms.forEachAbove(node, above -> {
+                if (above < names.size()) {
+                    add(found, names.get(above), "");
+                }
+            });
         }
         return found;
     }
@@ -391,10 +391,8 @@ public final class Closure {
         add(found, term.value(), "");
         int node = node(term);
         if (node >= 0) {
-            predicates.forEachAbove(predicateNode(node, false), above -> {
-                boolean swapped = hasSwaps && above % 2 == 1;
-                add(found, names.get(hasSwaps ? above / 2 : above), swapped ? EXCHANGED : "");
-            });
+            predicates.forEachAbove(
+                    node, above -> add(found, names.get(above % names.size()), above < names.size() ? "" : EXCHANGED));
         }
         return found;
     }
@@ -415,22 +413,6 @@ public final class Closure {
         if (nodes.putIfAbsent(name, names.size()) == null) {
             names.add(name);
         }
-    }
-
-    private BitSet namedSwapped() {
-        BitSet named = new BitSet();
-        for (int node = 0; node < names.size() * 2; node++) {
-            if (isNamedForward(node)) {
-                named.set(predicates.classOf(node));
-            }
-        }
-        BitSet result = new BitSet();
-        for (int node = 0; node < names.size(); node++) {
-            if (named.get(predicates.classOf(node * 2 + 1))) {
-                result.set(predicates.classOf(node * 2));
-            }
-        }
-        return result;
     }
 
     private static String version(List<Ontology> ontologies, OntologyScope scope) {

@@ -4,73 +4,63 @@ package io.tagbahn.semantics;
 import java.util.List;
 import java.util.Map;
 
-/** Converts the axioms of a closure into graphs over its nodes. */
+/**
+ * Converts the axioms of a closure into graphs. With n terms, node i is term i. If there is an inverse or symmetric
+ * property, node n + i is the swapped form of term i.
+ */
 final class Edges {
 
     private final List<Axiom> axioms;
     private final Map<String, Integer> nodes;
+    private final boolean hasSwaps;
 
     Edges(List<Axiom> axioms, Map<String, Integer> nodes) {
         this.axioms = axioms;
         this.nodes = nodes;
+        this.hasSwaps = axioms.stream().anyMatch(axiom -> axiom.kind().effect() == AxiomKind.Effect.SWAPPED);
     }
 
     boolean hasSwaps() {
-        return axioms.stream().anyMatch(axiom -> axiom.kind().effect() == AxiomKind.Effect.SWAPPED);
+        return hasSwaps;
     }
 
     /** Returns the edges from each node to its broader nodes. */
     IntGraph broader() {
-        EdgeList list = new EdgeList(nodes.size());
+        EdgeList list = newList();
         for (int i = 0; i < axioms.size(); i++) {
-            int subject = subject(i);
-            int object = object(i);
-            switch (axioms.get(i).kind().effect()) {
-                case BELOW -> list.add(subject, object, i);
-                case ABOVE -> list.add(object, subject, i);
-                case EQUAL -> {
-                    list.add(subject, object, i);
-                    list.add(object, subject, i);
-                }
-                case SWAPPED, INSTANCE -> {
-                    // These do not order terms.
-                }
+            addBroader(list, i, 0, nodes.size());
+            if (hasSwaps) {
+                addBroader(list, i, nodes.size(), 0);
             }
         }
         return list.graph();
     }
 
-    /** Like {@link #broader}, over predicate nodes: even for the forward form, odd for the swapped form. */
-    IntGraph broaderOfPredicates() {
-        EdgeList list = new EdgeList(nodes.size() * 2);
-        for (int i = 0; i < axioms.size(); i++) {
-            int subject = subject(i) * 2;
-            int object = object(i) * 2;
-            for (int swapped = 0; swapped < 2; swapped++) {
-                int s = subject + swapped;
-                int o = object + swapped;
-                switch (axioms.get(i).kind()) {
-                    case INVERSE_OF -> list.addBoth(s, object + 1 - swapped, i);
-                    case SYMMETRIC -> list.add(s, subject + 1 - swapped, i);
-                    default -> {
-                        switch (axioms.get(i).kind().effect()) {
-                            case BELOW -> list.add(s, o, i);
-                            case ABOVE -> list.add(o, s, i);
-                            case EQUAL -> list.addBoth(s, o, i);
-                            case SWAPPED, INSTANCE -> {
-                                // Predicates are not matched by their types.
-                            }
-                        }
-                    }
+    /** Adds the edges of one axiom for one form. {@code form} and {@code otherForm} are the forms' first nodes. */
+    private void addBroader(EdgeList list, int axiom, int form, int otherForm) {
+        int subject = subject(axiom) + form;
+        int object = object(axiom) + form;
+        AxiomKind kind = axioms.get(axiom).kind();
+        switch (kind.effect()) {
+            case BELOW -> list.add(subject, object, axiom);
+            case ABOVE -> list.add(object, subject, axiom);
+            case EQUAL -> list.addBoth(subject, object, axiom);
+            case SWAPPED -> {
+                if (kind == AxiomKind.SYMMETRIC) {
+                    list.add(subject, subject(axiom) + otherForm, axiom);
+                } else {
+                    list.addBoth(subject, object(axiom) + otherForm, axiom);
                 }
             }
+            case INSTANCE -> {
+                // Types do not order terms.
+            }
         }
-        return list.graph();
     }
 
     /** Returns the edges from each node to its types. */
     IntGraph types() {
-        EdgeList list = new EdgeList(nodes.size());
+        EdgeList list = newList();
         for (int i = 0; i < axioms.size(); i++) {
             if (axioms.get(i).kind() == AxiomKind.TYPE) {
                 list.add(subject(i), object(i), i);
@@ -79,8 +69,12 @@ final class Edges {
         return list.graph();
     }
 
-    IntGraph noTypes(int nodesPerTerm) {
-        return new EdgeList(nodes.size() * nodesPerTerm).graph();
+    IntGraph noTypes() {
+        return newList().graph();
+    }
+
+    private EdgeList newList() {
+        return new EdgeList(nodes.size() * (hasSwaps ? 2 : 1));
     }
 
     private int subject(int axiom) {

@@ -59,6 +59,39 @@ final class Hierarchy {
         this.narrowerReaches = new AtomicReferenceArray<>(classes);
     }
 
+    private Hierarchy(Hierarchy order, IntGraph types) {
+        this.broader = order.broader;
+        this.types = types;
+        this.classOf = order.classOf;
+        this.classes = order.classes;
+        this.broaderClasses = order.broaderClasses;
+        this.narrowerClasses = order.narrowerClasses;
+        this.instanceClasses = betweenClasses(types, true);
+        this.broaderReaches = new AtomicReferenceArray<>(classes);
+        this.narrowerReaches = new AtomicReferenceArray<>(classes);
+    }
+
+    /** Returns the same order with other types. */
+    Hierarchy withTypes(IntGraph otherTypes) {
+        return new Hierarchy(this, otherTypes);
+    }
+
+    /** Returns the classes of the nodes that satisfy the predicate, and all narrower classes. */
+    BitSet classesUnder(IntPredicate isTop) {
+        BitSet found = new BitSet();
+        for (int node = 0; node < classOf.length; node++) {
+            if (isTop.test(node)) {
+                found.set(classOf[node]);
+            }
+        }
+        Deque<Integer> pending = new ArrayDeque<>();
+        found.stream().forEach(pending::add);
+        while (!pending.isEmpty()) {
+            spread(narrowerClasses, pending, found);
+        }
+        return found;
+    }
+
     int classes() {
         return classes;
     }
@@ -103,7 +136,7 @@ final class Hierarchy {
         seen.set(node);
         pending.add(node);
         while (!pending.isEmpty()) {
-            spreadUp(pending, seen);
+            spread(broader, pending, seen);
         }
         // Add the types of the node and of its equivalents, and everything broader.
         for (int same = seen.nextSetBit(0); same >= 0; same = seen.nextSetBit(same + 1)) {
@@ -117,15 +150,15 @@ final class Hierarchy {
             seen.set(type);
         }
         while (!pending.isEmpty()) {
-            spreadUp(pending, seen);
+            spread(broader, pending, seen);
         }
         seen.stream().forEach(action);
     }
 
-    private void spreadUp(Deque<Integer> pending, BitSet seen) {
+    private static void spread(IntGraph graph, Deque<Integer> pending, BitSet seen) {
         int node = pending.remove();
-        for (int edge = broader.first(node); edge < broader.first(node + 1); edge++) {
-            int next = broader.target(edge);
+        for (int edge = graph.first(node); edge < graph.first(node + 1); edge++) {
+            int next = graph.target(edge);
             if (!seen.get(next)) {
                 seen.set(next);
                 pending.add(next);

@@ -185,7 +185,7 @@ final class Segment {
         }
     }
 
-    /** A literal cannot become a subject. With a wildcard predicate, a named inverse must exist. */
+    /** A literal cannot become a subject. With a wildcard predicate, a named inverse must exist or be inherited. */
     private boolean maySwap(int tag, PositionFilter predicate) {
         return !columns.literals.get(tag)
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @org.junit.jupiter.api.Tag("new-jdk")
 class ClosureTest {
@@ -35,6 +36,10 @@ class ClosureTest {
                 ":A owl:equivalentClass :B .|EXACT 0",
                 ":A owl:equivalentProperty :B .|EXACT 0",
                 ":A owl:sameAs :B .|EXACT 0",
+                ":owns owl:inverseOf :A, :B .|EXACT 0",
+                ":A rdfs:subPropertyOf :p . :owns owl:inverseOf :p, :B .|SPECIALISES 1",
+                ":A owl:inverseOf :a . :B owl:inverseOf :b . :a rdfs:subPropertyOf :b .|SPECIALISES 1",
+                ":A owl:inverseOf :B . :B a owl:SymmetricProperty .|EXACT 0",
                 ":B owl:sameAs :A .|EXACT 0",
                 ":A owl:intersectionOf ( :X :B ) .|SPECIALISES 1",
                 ":B owl:unionOf ( :X :A ) .|SPECIALISES 1",
@@ -157,6 +162,21 @@ class ClosureTest {
         assertThat(index.match(MatchQuery.of(TagPattern.parse("<urn:s> <urn:p> \"2\"^^<" + xsd + "integer>")))
                         .matches())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {":q owl:inverseOf :r .", ":q a owl:SymmetricProperty ."})
+    void wildcardPredicateMatchesThroughAnInheritedInverse(String swap) {
+        Closure closure = Closure.of(List.of(TestOntologies.turtle(":p rdfs:subPropertyOf :q . " + swap)));
+        TagIndex index = TagIndex.of(closure, List.of(Tag.parse("<urn:o> <" + EX + "p> <urn:s>")));
+        assertThat(index.match(MatchQuery.of(TagPattern.parse("<urn:s> * <urn:o>"))
+                                .explained())
+                        .matches())
+                .singleElement()
+                .satisfies(match -> {
+                    assertThat(match.degree()).isEqualTo(Degree.EXACT);
+                    assertThat(match.explanation()).hasSize(2);
+                });
     }
 
     @Test

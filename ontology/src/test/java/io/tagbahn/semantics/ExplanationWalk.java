@@ -44,19 +44,19 @@ final class ExplanationWalk {
         List<List<Leg>> readings = new ArrayList<>();
         if (query.pattern() instanceof TagPattern.Concept concept) {
             if (tag instanceof Statement statement) {
-                readings.add(List.of(new Leg(Optional.of(concept.concept()), statement.object(), false, false)));
-                readings.add(List.of(new Leg(Optional.of(concept.concept()), statement.subject(), false, false)));
+                readings.add(List.of(new Leg(Optional.of(concept.concept()), statement.object(), false)));
+                readings.add(List.of(new Leg(Optional.of(concept.concept()), statement.subject(), false)));
             } else {
-                readings.add(List.of(new Leg(Optional.of(concept.concept()), (Iri) tag, false, false)));
+                readings.add(List.of(new Leg(Optional.of(concept.concept()), (Iri) tag, false)));
             }
         } else {
             TagPattern.Shape shape = (TagPattern.Shape) query.pattern();
             Statement statement = (Statement) tag;
             for (boolean flipped : new boolean[] {false, true}) {
                 readings.add(List.of(
-                        new Leg(shape.subject(), flipped ? statement.object() : statement.subject(), false, false),
-                        new Leg(shape.predicate(), statement.predicate(), true, flipped),
-                        new Leg(shape.object(), flipped ? statement.subject() : statement.object(), false, false)));
+                        new Leg(shape.subject(), flipped ? statement.object() : statement.subject(), false),
+                        new Leg(shape.predicate(), statement.predicate(), flipped),
+                        new Leg(shape.object(), flipped ? statement.subject() : statement.object(), false)));
             }
         }
         return readings.stream()
@@ -64,7 +64,7 @@ final class ExplanationWalk {
                         || new ExplanationWalk(oracle, match.explanation(), 1).walks(legs, match));
     }
 
-    private record Leg(Optional<? extends Term> asked, Term advertised, boolean predicate, boolean flipped) {}
+    private record Leg(Optional<? extends Term> asked, Term advertised, boolean flipped) {}
 
     private boolean walks(List<Leg> legs, Match match) {
         for (Leg leg : legs) {
@@ -83,8 +83,13 @@ final class ExplanationWalk {
             if (!leg.flipped) {
                 return true;
             }
-            // A swapped wildcard predicate: the first axiom names an equivalent predicate.
-            return at < axioms.size() && steps(leg, first(openEnd));
+            // A swapped wildcard predicate: the first axiom names a predicate above the tag's. Wildcards are free.
+            int costBefore = cost;
+            boolean narrowerBefore = narrower;
+            boolean reached = at < axioms.size() && steps(leg, first(openEnd));
+            cost = costBefore;
+            narrower = narrowerBefore;
+            return reached;
         }
         if (leg.asked.get().equals(leg.advertised) && !leg.flipped) {
             return true;
@@ -108,8 +113,8 @@ final class ExplanationWalk {
                 return false;
             }
             at++;
-            SlowOracle.State next = next(state, axiom, leg.predicate);
-            if (next == null || !account(state, next, axiom.group(2), leg.predicate)) {
+            SlowOracle.State next = next(state, axiom);
+            if (next == null || !account(state, next, axiom.group(2))) {
                 at = begun;
                 return false;
             }
@@ -118,29 +123,29 @@ final class ExplanationWalk {
         return true;
     }
 
-    private static SlowOracle.@Nullable State next(SlowOracle.State state, Matcher axiom, boolean predicate) {
+    private static SlowOracle.@Nullable State next(SlowOracle.State state, Matcher axiom) {
         String subject = name(axiom.group(1));
         String object = name(axiom.group(3));
-        if (predicate && axiom.group(2).equals(RDF_TYPE) && object.equals(SYMMETRIC)) {
+        if (axiom.group(2).equals(RDF_TYPE) && object.equals(SYMMETRIC) && subject.equals(state.name())) {
             return new SlowOracle.State(state.name(), !state.flipped());
         }
-        boolean flip = predicate && axiom.group(2).equals(INVERSE);
+        boolean flip = axiom.group(2).equals(INVERSE);
         String other = subject.equals(state.name()) ? object : object.equals(state.name()) ? subject : null;
         return other == null ? null : new SlowOracle.State(other, state.flipped() != flip);
     }
 
-    private boolean account(SlowOracle.State from, SlowOracle.State to, String kind, boolean predicate) {
-        if (kind.equals(RDF_TYPE) && !predicate) {
+    private boolean account(SlowOracle.State from, SlowOracle.State to, String kind) {
+        if (kind.equals(RDF_TYPE) && !from.name().equals(to.name())) {
             narrower = true;
             cost++;
             return oracle.isInstance(to.name(), from.name());
         }
-        boolean down = oracle.isStep(to, from, predicate);
-        boolean up = oracle.isStep(from, to, predicate);
+        boolean down = oracle.isStep(to, from);
+        boolean up = oracle.isStep(from, to);
         if (!down && !up) {
             return false;
         }
-        int steps = down ? oracle.cost(to, from, predicate) : oracle.cost(from, to, predicate);
+        int steps = down ? oracle.cost(to, from) : oracle.cost(from, to);
         cost += steps;
         narrower |= steps > 0 && down;
         broader |= steps > 0 && up;

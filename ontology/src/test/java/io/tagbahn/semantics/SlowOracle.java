@@ -172,16 +172,16 @@ final class SlowOracle {
         if (!(asked instanceof Iri r) || !(advertised instanceof Iri a)) {
             return List.of();
         }
-        List<Relation> all = states(new State(r.value(), false), new State(a.value(), false), false);
+        List<Relation> all = states(new State(r.value(), false), new State(a.value(), false));
         boolean exact = all.stream().anyMatch(relation -> relation.degree == Degree.EXACT);
         if (!exact) {
             int typed = Integer.MAX_VALUE;
-            for (State same : reach(new State(a.value(), false), false)) {
-                if (!reach(same, false).contains(new State(a.value(), false))) {
+            for (State same : reach(new State(a.value(), false))) {
+                if (same.flipped || !reach(same).contains(new State(a.value(), false))) {
                     continue;
                 }
                 for (String type : types.getOrDefault(same.name, Set.of())) {
-                    int rest = distance(new State(type, false), new State(r.value(), false), false);
+                    int rest = distance(new State(type, false), new State(r.value(), false));
                     typed = rest < 0 ? typed : Math.min(typed, rest + 1);
                 }
             }
@@ -198,21 +198,19 @@ final class SlowOracle {
             if (!flipped && asked.get().equals(advertised)) {
                 return List.of(new Relation(Degree.EXACT, 0));
             }
-            return states(new State(asked.get().value(), flipped), of, true);
+            return states(new State(asked.get().value(), flipped), of);
         }
         if (!flipped) {
             return List.of(new Relation(Degree.EXACT, 0));
         }
-        boolean named = reach(of, true).stream()
-                .anyMatch(s ->
-                        s.flipped && !s.name.startsWith("_:") && reach(s, true).contains(of));
+        boolean named = reach(of).stream().anyMatch(s -> s.flipped && !s.name.startsWith("_:"));
         return named ? List.of(new Relation(Degree.EXACT, 0)) : List.of();
     }
 
-    private List<Relation> states(State asked, State advertised, boolean predicate) {
+    private List<Relation> states(State asked, State advertised) {
         List<Relation> found = new ArrayList<>();
-        int below = distance(advertised, asked, predicate);
-        int above = distance(asked, advertised, predicate);
+        int below = distance(advertised, asked);
+        int above = distance(asked, advertised);
         if (below >= 0 && above >= 0) {
             found.add(new Relation(Degree.EXACT, 0));
         } else if (below >= 0) {
@@ -224,15 +222,15 @@ final class SlowOracle {
     }
 
     /** Steps up from one state to another, not counting steps within a cycle; -1 if there is no path. */
-    int distance(State from, State to, boolean predicate) {
+    int distance(State from, State to) {
         Map<State, Integer> best = new HashMap<>();
         Deque<State> pending = new ArrayDeque<>();
         best.put(from, 0);
         pending.add(from);
         while (!pending.isEmpty()) {
             State state = pending.removeFirst();
-            for (State next : steps(state, predicate)) {
-                int cost = cost(state, next, predicate);
+            for (State next : steps(state)) {
+                int cost = cost(state, next);
                 int distance = best.getOrDefault(state, 0) + cost;
                 if (distance < best.getOrDefault(next, Integer.MAX_VALUE)) {
                     best.put(next, distance);
@@ -248,35 +246,31 @@ final class SlowOracle {
     }
 
     /** The cost of a single step from narrower to broader. */
-    int cost(State narrower, State broader, boolean predicate) {
-        return reach(broader, predicate).contains(narrower) ? 0 : 1;
+    int cost(State narrower, State broader) {
+        return reach(broader).contains(narrower) ? 0 : 1;
     }
 
-    boolean isStep(State narrower, State broader, boolean predicate) {
-        return steps(narrower, predicate).contains(broader);
+    boolean isStep(State narrower, State broader) {
+        return steps(narrower).contains(broader);
     }
 
     boolean isInstance(String instance, String type) {
         return types.getOrDefault(instance, Set.of()).contains(type);
     }
 
-    private Set<State> steps(State state, boolean predicate) {
+    private Set<State> steps(State state) {
         Set<State> next = new HashSet<>();
         for (String broader : up.getOrDefault(state.name, Set.of())) {
             next.add(new State(broader, state.flipped));
         }
-        if (predicate) {
-            for (String inverse : inverses.getOrDefault(state.name, Set.of())) {
-                next.add(new State(inverse, !state.flipped));
-            }
+        for (String inverse : inverses.getOrDefault(state.name, Set.of())) {
+            next.add(new State(inverse, !state.flipped));
         }
         return next;
     }
 
-    private Set<State> reach(State from, boolean predicate) {
-        // A prefix keeps predicate keys distinct from term keys.
-        State key = predicate ? new State("predicate " + from.name, from.flipped) : from;
-        Set<State> known = reachCache.get(key);
+    private Set<State> reach(State from) {
+        Set<State> known = reachCache.get(from);
         if (known != null) {
             return known;
         }
@@ -285,13 +279,13 @@ final class SlowOracle {
         seen.add(from);
         pending.add(from);
         while (!pending.isEmpty()) {
-            for (State next : steps(pending.remove(), predicate)) {
+            for (State next : steps(pending.remove())) {
                 if (seen.add(next)) {
                     pending.add(next);
                 }
             }
         }
-        reachCache.put(key, seen);
+        reachCache.put(from, seen);
         return seen;
     }
 
