@@ -284,10 +284,19 @@ struct ServicePeer {
   3: optional Instance instance
 }
 
+/** Why a result is degraded. If a degraded result has no reason, or one that you do not know, assume INCOMPLETE. */
+enum DegradedReason {
+  /** Live instances may be missing, and dead ones may be included. */
+  INCOMPLETE = 1
+  /** Nothing is missing, but dead instances may be included, because self-preservation pauses lease expiry. */
+  EXPIRY_PAUSED = 2
+}
+
 /** (H) */
 struct DiscoveryResult {
   1: required list<ServicePeer> peers
   2: optional bool degraded
+  3: optional DegradedReason degradedReason
 }
 
 /** (T) */
@@ -299,8 +308,9 @@ struct TagDiscoveryQuery {
 /** (T) Instances by tag, spelled as in the query. A tag without live instances is omitted. */
 struct TagDiscoveryResult {
   1: required map<string, list<ServicePeer>> peers
-  /** The result may be incomplete or stale: some owners did not respond, or lease expiry is paused. */
+  /** The result may be missing live instances or may include dead ones; `degradedReason` says which. */
   2: optional bool degraded
+  3: optional DegradedReason degradedReason
 }
 
 /** (T) Lists all registered entries (service names and tags), ordered by their UTF-8 bytes. */
@@ -317,6 +327,7 @@ struct ServiceNamesResult {
   1: required list<string> serviceNames
   2: optional string nextCursor
   3: optional bool degraded
+  4: optional DegradedReason degradedReason
 }
 
 /** How the advertised term A relates to the requested term R. A statement has the degree of its weakest position. */
@@ -372,6 +383,7 @@ struct SemanticResult {
   3: optional bool degraded
   /** Human-readable hints, such as unknown terms and near misses. */
   4: optional list<string> diagnostics
+  5: optional DegradedReason degradedReason
 }
 
 // ---------------------------------------------------------------- catalog and watches

@@ -6,11 +6,11 @@ import { Table, field, h, pill, put, said, select } from './dom.js';
 import { explanation } from './graph.js';
 import { carriers, tagText } from './instance.js';
 import { expanded, expandedStatement, keepPrefixes, prefixText, short, terms } from './terms.js';
-import { Trouble, go, link } from './ui.js';
+import { Trouble, degradedNote, go, link } from './ui.js';
 
 /**
  * @typedef {{ tag: string, degree: string, distance: number, explanation?: string[], instances: import('./instance.js').Instance[] }} Match
- * @typedef {{ matches: Match[], ontologyVersion: string, degraded: boolean, diagnostics: string[] }} Matches
+ * @typedef {{ matches: Match[], ontologyVersion: string, degraded: boolean, degradedReason?: string, diagnostics: string[] }} Matches
  */
 
 const LIMIT = 100;
@@ -122,7 +122,7 @@ function show(question, asked, found, limit, answer, trouble, signal) {
   ], each => each.tag, 'No registered tag matches this query.');
   table.show(found.matches);
   put(answer,
-    found.degraded && h('p', { class: 'note' }, 'Results may be incomplete: some nodes did not respond.'),
+    found.degraded && h('p', { class: 'note' }, degradedNote(found.degradedReason)),
     ...found.diagnostics.map(each => h('p', { class: 'note' }, said(each))),
     found.matches.length > 0 && h('section', null, h('h2', null, 'Explanation'), drawing, why),
     h('section', null, h('h2', null, `${found.matches.length} ${found.matches.length === 1 ? 'tag matches' : 'tags match'}`), table.element,

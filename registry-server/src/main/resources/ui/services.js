@@ -4,7 +4,7 @@
 import { Problem, get, poll } from './api.js';
 import { Table, duration, field, h, pill, put, said, select } from './dom.js';
 import { details } from './instance.js';
-import { Paged, Trouble, go, link } from './ui.js';
+import { Paged, Trouble, degradedNote, go, link } from './ui.js';
 
 /** @typedef {import('./instance.js').Registration} Registration */
 
@@ -126,11 +126,13 @@ async function page(service, filter, cursor, signal, note) {
   /** @type {Registration[]} */
   const items = [];
   let degraded = false;
+  let incomplete = false;
   let next = cursor;
   for (let i = 0; i < LOOKS_MAX; i++) {
     const found = await get('/v1/instances', { limit: picks ? LOOK : PAGE, cursor: next, service, status: filter.status, zone: filter.zone }, signal);
     items.push(...found.instances);
     degraded ||= found.degraded;
+    incomplete ||= found.degraded && found.degradedReason !== 'EXPIRY_PAUSED';
     next = found.nextCursor;
     if (!next || items.length >= PAGE) {
       break;
@@ -140,6 +142,6 @@ async function page(service, filter, cursor, signal, note) {
     throw new Problem(0, {});
   }
   note.hidden = !degraded && !(next && items.length === 0);
-  put(note, degraded ? 'Results may be incomplete: some nodes did not respond.' : `No match in the first ${LOOKS_MAX * LOOK} registrations. Select “More” to keep searching.`);
+  put(note, degraded ? degradedNote(incomplete ? 'INCOMPLETE' : 'EXPIRY_PAUSED') : `No match in the first ${LOOKS_MAX * LOOK} registrations. Select “More” to keep searching.`);
   return { items, next };
 }

@@ -21,6 +21,17 @@ export function words(problem) {
   return `${problem.title}. ${at}${problem.message}${wait}`;
 }
 
+/**
+ * Explains a degraded result.
+ * @param {string | undefined} reason its `degradedReason`
+ * @returns {string}
+ */
+export function degradedNote(reason) {
+  return reason === 'EXPIRY_PAUSED'
+    ? 'Results may include dead instances: lease expiry is paused by self-preservation.'
+    : 'Results may be incomplete: some nodes did not respond or are not up to date.';
+}
+
 /** A place where problems show, and go. */
 export class Trouble {
   constructor() {

@@ -10,11 +10,24 @@ import java.util.Map;
  * @param instances the live instances by tag, spelled as in the request; tags without live instances are omitted
  * @param degraded whether the result may be incomplete or stale
  * @param freshness the age of the result
+ * @param degradedReason why the result is degraded, or {@code NONE}
  */
-public record TagPeers(Map<String, List<Instance>> instances, boolean degraded, Freshness freshness) {
+public record TagPeers(
+        Map<String, List<Instance>> instances, boolean degraded, Freshness freshness, DegradedReason degradedReason)
+        implements Degradable {
 
     public TagPeers {
         instances = Map.copyOf(instances);
+        degradedReason.checkFlag(degraded);
+    }
+
+    public TagPeers(Map<String, List<Instance>> instances, DegradedReason degradedReason, Freshness freshness) {
+        this(instances, degradedReason.isDegraded(), freshness, degradedReason);
+    }
+
+    /** Creates a result that, if it is degraded, may be incomplete. */
+    public TagPeers(Map<String, List<Instance>> instances, boolean degraded, Freshness freshness) {
+        this(instances, DegradedReason.assumed(degraded), freshness);
     }
 
     /** Creates a result that was fetched for this call. */

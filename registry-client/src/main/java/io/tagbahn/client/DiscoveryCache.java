@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotReady;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@code kept.refreshEvery} is set, serves all calls from the cache and refreshes it in the background.
  *
  * <p>A complete result, even an empty one, replaces the cached result. A failure does not. A result that lacks cached
- * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it is marked degraded, and
+ * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it may be incomplete, and
  * after an outage, because a restarted registry knows only the instances that have registered again. Trying a dead
  * instance is cheaper than having none to call.
  *
@@ -188,8 +189,8 @@ final class DiscoveryCache {
         }
         boolean stale = entry.failures > 0 || entry.unconfirmed;
         A shown = entry.served.orElseThrow();
-        boolean degraded = stale || entry.query.isDegraded(shown);
-        A aged = entry.query.aged(shown, degraded, new Freshness(age(entry, now), stale));
+        DegradedReason reason = stale ? DegradedReason.INCOMPLETE : entry.query.degradedReason(shown);
+        A aged = entry.query.aged(shown, reason, new Freshness(age(entry, now), stale));
         return stale ? Outcome.stale(aged) : Outcome.of(aged);
     }
 
@@ -338,7 +339,7 @@ final class DiscoveryCache {
         A good = entry.good.orElseThrow();
         entry.served = entry.good;
         entry.unconfirmed = true;
-        return Outcome.stale(entry.query.aged(good, true, new Freshness(age(entry, now), true)));
+        return Outcome.stale(entry.query.aged(good, DegradedReason.INCOMPLETE, new Freshness(age(entry, now), true)));
     }
 
     private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
@@ -346,7 +347,7 @@ final class DiscoveryCache {
         entry.failures = 0;
         entry.none = Optional.empty();
         boolean young = now - entry.goodAtNanos < config.refillTime().toNanos();
-        boolean suspect = inGracePeriod || (query.isDegraded(result) && young);
+        boolean suspect = inGracePeriod || (query.degradedReason(result) == DegradedReason.INCOMPLETE && young);
         if (entry.good.isEmpty() || !suspect || query.covers(result, entry.good.get())) {
             store(entry, result, now);
             return Outcome.of(result);
@@ -354,7 +355,7 @@ final class DiscoveryCache {
         A merged = query.merge(result, entry.good.get());
         entry.served = Optional.of(merged);
         entry.unconfirmed = true;
-        return Outcome.stale(query.aged(merged, true, new Freshness(age(entry, now), true)));
+        return Outcome.stale(query.aged(merged, DegradedReason.INCOMPLETE, new Freshness(age(entry, now), true)));
     }
 
     private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.RegistryFault;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ final class EntryPages {
     private final int entriesMax;
     private final QueryDeadline deadline;
     private final List<String> names = new ArrayList<>();
-    private boolean degraded;
+    private DegradedReason reason = DegradedReason.NONE;
 
     private EntryPages(RegistryCalls calls, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
         this.calls = calls;
@@ -40,13 +41,13 @@ final class EntryPages {
                         (node, context) -> node.serviceNames(prefix, OptionalInt.empty(), cursor, context))
                 .thenCompose(page -> {
                     names.addAll(page.names());
-                    degraded |= page.degraded();
+                    reason = reason.worst(page.degradedReason());
                     if (names.size() > entriesMax) {
                         return CompletableFuture.failedFuture(new RegistryFault(
                                 "the registry lists more than " + entriesMax + " entries; raise inference.entriesMax"));
                     }
                     if (page.nextCursor().isEmpty()) {
-                        return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), degraded));
+                        return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), reason));
                     }
                     if (page.nextCursor().equals(cursor)) {
                         return CompletableFuture.failedFuture(

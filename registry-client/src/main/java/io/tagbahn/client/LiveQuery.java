@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -136,7 +137,9 @@ final class LiveQuery {
                 .mapToLong(part -> now - part.respondedNanos)
                 .max()
                 .orElse(-1);
-        return staleNanos < 0 ? known : known.aged(true, new Freshness(Duration.ofNanos(staleNanos), true));
+        return staleNanos < 0
+                ? known
+                : known.aged(DegradedReason.INCOMPLETE, new Freshness(Duration.ofNanos(staleNanos), true));
     }
 
     /** Returns the current result, or a future for the first one. */
@@ -203,7 +206,7 @@ final class LiveQuery {
             }
             all = TagHosts.union(all, peers);
         }
-        SemanticAnswer now = SemanticIndex.answer(result, all, ontologyVersion, false);
+        SemanticAnswer now = SemanticIndex.answer(result, all, ontologyVersion, DegradedReason.NONE);
         if (refusal == null) {
             answer = now;
             first.complete(now);

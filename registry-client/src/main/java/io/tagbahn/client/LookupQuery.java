@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -29,7 +30,7 @@ sealed interface LookupQuery<A> {
 
     CompletionStage<A> send(RegistryNode node, CallContext context);
 
-    boolean isDegraded(A result);
+    DegradedReason degradedReason(A result);
 
     /** Returns the instances of a result, by service name or tag. */
     Map<String, List<Instance>> instances(A result);
@@ -37,7 +38,7 @@ sealed interface LookupQuery<A> {
     /** Returns the union of two results. For an instance in both, the fresh version wins. */
     A merge(A fresh, A cached);
 
-    A aged(A result, boolean degraded, Freshness freshness);
+    A aged(A result, DegradedReason reason, Freshness freshness);
 
     /** A lookup by service name. */
     record Named(ServiceName name) implements LookupQuery<ServicePeers> {
@@ -47,8 +48,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public boolean isDegraded(ServicePeers result) {
-            return result.degraded();
+        public DegradedReason degradedReason(ServicePeers result) {
+            return result.degradedReason();
         }
 
         @Override
@@ -62,8 +63,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public ServicePeers aged(ServicePeers result, boolean degraded, Freshness freshness) {
-            return new ServicePeers(result.instances(), degraded, freshness);
+        public ServicePeers aged(ServicePeers result, DegradedReason reason, Freshness freshness) {
+            return new ServicePeers(result.instances(), reason, freshness);
         }
     }
 
@@ -80,8 +81,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public boolean isDegraded(TagPeers result) {
-            return result.degraded();
+        public DegradedReason degradedReason(TagPeers result) {
+            return result.degradedReason();
         }
 
         @Override
@@ -99,8 +100,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public TagPeers aged(TagPeers result, boolean degraded, Freshness freshness) {
-            return new TagPeers(result.instances(), degraded, freshness);
+        public TagPeers aged(TagPeers result, DegradedReason reason, Freshness freshness) {
+            return new TagPeers(result.instances(), reason, freshness);
         }
     }
 
@@ -112,8 +113,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public boolean isDegraded(SemanticAnswer result) {
-            return result.degraded();
+        public DegradedReason degradedReason(SemanticAnswer result) {
+            return result.degradedReason();
         }
 
         @Override
@@ -146,8 +147,8 @@ sealed interface LookupQuery<A> {
         }
 
         @Override
-        public SemanticAnswer aged(SemanticAnswer result, boolean degraded, Freshness freshness) {
-            return result.aged(degraded, freshness);
+        public SemanticAnswer aged(SemanticAnswer result, DegradedReason reason, Freshness freshness) {
+            return result.aged(reason, freshness);
         }
     }
 

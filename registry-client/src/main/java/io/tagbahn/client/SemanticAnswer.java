@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import java.util.List;
 
@@ -12,17 +14,40 @@ import java.util.List;
  * @param degraded whether the result may be incomplete or stale
  * @param diagnostics human-readable hints, such as unknown terms and near misses
  * @param freshness the age of the result
+ * @param degradedReason why the result is degraded, or {@code NONE}
  */
 public record SemanticAnswer(
         List<SemanticMatch> matches,
         String ontologyVersion,
         boolean degraded,
         List<String> diagnostics,
-        Freshness freshness) {
+        Freshness freshness,
+        DegradedReason degradedReason)
+        implements Degradable {
 
     public SemanticAnswer {
         matches = List.copyOf(matches);
         diagnostics = List.copyOf(diagnostics);
+        degradedReason.checkFlag(degraded);
+    }
+
+    public SemanticAnswer(
+            List<SemanticMatch> matches,
+            String ontologyVersion,
+            DegradedReason degradedReason,
+            List<String> diagnostics,
+            Freshness freshness) {
+        this(matches, ontologyVersion, degradedReason.isDegraded(), diagnostics, freshness, degradedReason);
+    }
+
+    /** Creates a result that, if it is degraded, may be incomplete. */
+    public SemanticAnswer(
+            List<SemanticMatch> matches,
+            String ontologyVersion,
+            boolean degraded,
+            List<String> diagnostics,
+            Freshness freshness) {
+        this(matches, ontologyVersion, DegradedReason.assumed(degraded), diagnostics, freshness);
     }
 
     /** Creates a fresh result. */
@@ -32,7 +57,7 @@ public record SemanticAnswer(
     }
 
     /** Returns a copy for serving from a cache. */
-    SemanticAnswer aged(boolean newDegraded, Freshness newFreshness) {
-        return new SemanticAnswer(matches, ontologyVersion, newDegraded, diagnostics, newFreshness);
+    SemanticAnswer aged(DegradedReason newReason, Freshness newFreshness) {
+        return new SemanticAnswer(matches, ontologyVersion, newReason, diagnostics, newFreshness);
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPattern;
@@ -222,7 +223,7 @@ public final class SemanticCopy implements AutoCloseable {
                 .thenCompose(result -> new TagHosts(runtime, deadline)
                         .of(SemanticIndex.tags(result))
                         .thenApply(hosts -> SemanticIndex.answer(
-                                result, hosts, over.closure().version(), false)));
+                                result, hosts, over.closure().version(), DegradedReason.NONE)));
     }
 
     private LiveQuery liveQuery(MatchQuery query) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
@@ -50,7 +52,7 @@ public final class SemanticIndex {
     private static final Logger log = LoggerFactory.getLogger(SemanticIndex.class);
 
     /** The indexed entries of the registry at one point in time. */
-    private record Snapshot(TagIndex index, Set<String> entries, boolean degraded, long fetchedAtNanos) {}
+    private record Snapshot(TagIndex index, Set<String> entries, DegradedReason degradedReason, long fetchedAtNanos) {}
 
     private final ClientRuntime runtime;
     private final InferenceConfig config;
@@ -65,7 +67,10 @@ public final class SemanticIndex {
         this.closure = closure;
         Duration longAgo = config.tagsMaxAge().plusNanos(1);
         this.newest = CompletableFuture.completedFuture(new Snapshot(
-                TagIndex.empty(closure), Set.of(), false, runtime.nanos().getAsLong() - longAgo.toNanos()));
+                TagIndex.empty(closure),
+                Set.of(),
+                DegradedReason.NONE,
+                runtime.nanos().getAsLong() - longAgo.toNanos()));
     }
 
     /** Creates an index over the given ontologies. Compiling them takes from milliseconds to a second. */
@@ -218,7 +223,7 @@ public final class SemanticIndex {
         TagIndex index = base.map(Snapshot::index)
                 .orElseGet(() -> TagIndex.empty(closure))
                 .with(tagsOf(entries, before), tagsOf(before, entries));
-        return new Snapshot(index, entries, page.degraded(), now);
+        return new Snapshot(index, entries, page.degradedReason(), now);
     }
 
     static List<Tag> tagsOf(Set<String> entries, Set<String> without) {
@@ -248,11 +253,11 @@ public final class SemanticIndex {
     }
 
     private SemanticAnswer answer(Snapshot snapshot, MatchResult result, TagPeers hosts) {
-        return answer(result, hosts, closure.version(), snapshot.degraded());
+        return answer(result, hosts, closure.version(), snapshot.degradedReason());
     }
 
     /** Omits tags that have lost their last instance since the entries were fetched. */
-    static SemanticAnswer answer(MatchResult result, TagPeers hosts, String ontologyVersion, boolean degraded) {
+    static SemanticAnswer answer(MatchResult result, TagPeers hosts, String ontologyVersion, DegradedReason ofEntries) {
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of());
@@ -261,6 +266,7 @@ public final class SemanticIndex {
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        return new SemanticAnswer(matches, ontologyVersion, degraded || hosts.degraded(), result.diagnostics());
+        return new SemanticAnswer(
+                matches, ontologyVersion, ofEntries.worst(hosts.degradedReason()), result.diagnostics(), Freshness.NOW);
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NoPeersAvailable;
@@ -64,6 +65,6 @@ final class TagHosts {
     static TagPeers union(TagPeers one, TagPeers other) {
         Map<String, List<Instance>> instances = new HashMap<>(one.instances());
         instances.putAll(other.instances());
-        return new TagPeers(instances, one.degraded() || other.degraded());
+        return new TagPeers(instances, one.degradedReason().worst(other.degradedReason()), Freshness.NOW);
     }
 }

@@ -94,13 +94,17 @@ final class ThriftCacheCodec {
     }
 
     private static DiscoveryResult toWire(ServicePeers result) {
-        return new DiscoveryResult(peers(result.instances())).setDegraded(result.degraded());
+        return new DiscoveryResult(peers(result.instances()))
+                .setDegraded(result.degraded())
+                .setDegradedReason(WireDiscovery.toWire(result.degradedReason()));
     }
 
     private static TagDiscoveryResult toWire(TagPeers result) {
         Map<String, List<ServicePeer>> peers = new HashMap<>();
         result.instances().forEach((tag, instances) -> peers.put(tag, peers(instances)));
-        return new TagDiscoveryResult(peers).setDegraded(result.degraded());
+        return new TagDiscoveryResult(peers)
+                .setDegraded(result.degraded())
+                .setDegradedReason(WireDiscovery.toWire(result.degradedReason()));
     }
 
     private static SemanticResult toWire(SemanticAnswer result, boolean explained) {
@@ -112,6 +116,7 @@ final class ThriftCacheCodec {
                 .toList();
         return new SemanticResult(matches, result.ontologyVersion())
                 .setDegraded(result.degraded())
+                .setDegradedReason(WireDiscovery.toWire(result.degradedReason()))
                 .setDiagnostics(result.diagnostics());
     }
 
@@ -142,7 +147,7 @@ final class ThriftCacheCodec {
                 DiscoveryResult result = part(in, new DiscoveryResult());
                 return new CachedResult<>(
                         new LookupQuery.Named(new ServiceName(request.getServiceName())),
-                        new ServicePeers(WireInstance.fromPeers(result.getPeers()), result.isDegraded()),
+                        ThriftNode.fromWire(result),
                         age);
             }
             case TAGGED -> {

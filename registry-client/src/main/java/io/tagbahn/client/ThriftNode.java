@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InstanceId;
@@ -23,6 +24,7 @@ import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
+import io.tagbahn.thrift.DiscoveryResult;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.StatusQuery;
@@ -115,9 +117,14 @@ final class ThriftNode implements RegistryNode {
                 new Discovery.discover_args(query),
                 Discovery.discover_result::new,
                 context,
-                result -> new ServicePeers(
-                        WireInstance.fromPeers(present(result.getSuccess()).getPeers()),
-                        result.getSuccess().isDegraded()));
+                result -> fromWire(present(result.getSuccess())));
+    }
+
+    static ServicePeers fromWire(DiscoveryResult wire) {
+        return new ServicePeers(
+                WireInstance.fromPeers(wire.getPeers()),
+                WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()),
+                Freshness.NOW);
     }
 
     @Override

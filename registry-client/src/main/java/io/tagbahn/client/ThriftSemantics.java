@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
@@ -83,8 +84,9 @@ final class ThriftSemantics implements SemanticNode {
         return new SemanticAnswer(
                 matches,
                 wire.getOntologyVersion(),
-                wire.isSetDegraded() && wire.isDegraded(),
-                wire.isSetDiagnostics() ? wire.getDiagnostics() : List.of());
+                WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()),
+                wire.isSetDiagnostics() ? wire.getDiagnostics() : List.of(),
+                Freshness.NOW);
     }
 
     @Override

@@ -252,7 +252,8 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         try {
             ServicePeers peers = client.discover(name);
-            return new DiscoveryReport(List.of(Found.exactly(name, peers.instances())), peers.degraded(), List.of());
+            return new DiscoveryReport(
+                    List.of(Found.exactly(name, peers.instances())), peers.degradedReason(), List.of());
         } catch (NoPeersAvailable e) {
             return DiscoveryReport.NOTHING;
         }
@@ -272,7 +273,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                     .filter(peers.instances()::containsKey)
                     .map(tag -> Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
                     .toList();
-            return new DiscoveryReport(found, peers.degraded(), List.of());
+            return new DiscoveryReport(found, peers.degradedReason(), List.of());
         } catch (NoPeersAvailable e) {
             return DiscoveryReport.NOTHING;
         }
@@ -285,7 +286,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                         here.map(place -> client.near(place).order(each.instances()))
                                 .orElseGet(() -> byId(each.instances()))))
                 .toList();
-        return new DiscoveryReport(matches, found.degraded(), found.diagnostics());
+        return new DiscoveryReport(matches, found.degradedReason(), found.diagnostics());
     }
 
     private static List<Instance> byId(List<Instance> instances) {

@@ -8,6 +8,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
@@ -17,12 +18,11 @@ import java.util.List;
 /**
  * The result of a discovery, as text or JSON.
  *
- * @param degraded true if it may be incomplete or stale
  * @param diagnostics hints about the query, such as unknown terms
  */
-record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagnostics) {
+record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<String> diagnostics) {
 
-    static final DiscoveryReport NOTHING = new DiscoveryReport(List.of(), false, List.of());
+    static final DiscoveryReport NOTHING = new DiscoveryReport(List.of(), DegradedReason.NONE, List.of());
 
     DiscoveryReport {
         matches = List.copyOf(matches);
@@ -48,7 +48,7 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
         both.addAll(other.matches);
         List<String> warnings = new ArrayList<>(diagnostics);
         warnings.addAll(other.diagnostics);
-        return new DiscoveryReport(both, degraded || other.degraded, warnings);
+        return new DiscoveryReport(both, degradedReason.worst(other.degradedReason), warnings);
     }
 
     int exitCode() {
@@ -77,7 +77,10 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
         }
         JsonObject document = new JsonObject();
         document.add("matches", found);
-        document.addProperty("degraded", degraded);
+        document.addProperty("degraded", degradedReason.isDegraded());
+        if (degradedReason.isDegraded()) {
+            document.addProperty("degradedReason", degradedReason.name());
+        }
         document.add("diagnostics", JsonOutput.strings(diagnostics));
         return document;
     }
@@ -93,10 +96,16 @@ record DiscoveryReport(List<Found> matches, boolean degraded, List<String> diagn
 
     /** Prints the warnings to standard error. */
     void printWarnings(Environment environment, TermExpander terms) {
-        if (degraded) {
-            environment.printStatus("some nodes did not respond; the result may be incomplete");
-        }
+        warnIfDegraded(environment, degradedReason);
         diagnostics.forEach(text -> environment.printStatus(terms.abbreviate(text)));
+    }
+
+    static void warnIfDegraded(Environment environment, DegradedReason reason) {
+        if (reason == DegradedReason.INCOMPLETE) {
+            environment.printStatus("the result may be incomplete: some nodes did not respond or are not up to date");
+        } else if (reason == DegradedReason.EXPIRY_PAUSED) {
+            environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry");
+        }
     }
 
     /** Prints the matches only. */

@@ -6,6 +6,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NamesPage;
 import java.util.Optional;
@@ -72,11 +73,11 @@ public final class NamesCommand implements Callable<Integer> {
     private long print(RegistryClient client, NamesPage first, long limit, Consumer<String> printer) {
         NamesPage page = first;
         long printed = 0;
-        boolean degraded = false;
+        DegradedReason reason = DegradedReason.NONE;
         while (true) {
             page.names().forEach(printer);
             printed += page.names().size();
-            degraded |= page.degraded();
+            reason = reason.worst(page.degradedReason());
             if (page.nextCursor().isEmpty() || printed >= limit) {
                 break;
             }
@@ -84,9 +85,7 @@ public final class NamesCommand implements Callable<Integer> {
             environment.out().flush();
             page = page(client, limit - printed, page.nextCursor());
         }
-        if (degraded) {
-            environment.printStatus("some nodes did not respond; the list may be incomplete");
-        }
+        DiscoveryReport.warnIfDegraded(environment, reason);
         return printed;
     }
 

@@ -37,6 +37,6 @@ final class SemanticReport {
         if (found.size() == query.limit()) {
             diagnostics.add("more than " + query.limit() + " tags match; only the best are listed");
         }
-        return new DiscoveryReport(found, answer.degraded(), diagnostics);
+        return new DiscoveryReport(found, answer.degradedReason(), diagnostics);
     }
 }

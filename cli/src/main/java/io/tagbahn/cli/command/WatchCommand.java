@@ -150,7 +150,7 @@ public final class WatchCommand implements Callable<Integer> {
                                     .map(tag ->
                                             Found.exactly(tag, peers.instances().getOrDefault(tag, List.of())))
                                     .toList(),
-                            peers.degraded(),
+                            peers.degradedReason(),
                             List.of());
                 }
             }));

@@ -5,6 +5,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,38 +52,24 @@ final class RegistryFeed implements HostFeed {
     }
 
     private Watch tags(List<String> tags, Sink sink) {
-        return registry.watch(
-                tags,
-                listener(sink, RegistryFeed::instances, TagPeers::degraded, () -> registry.tagDiscoverAsync(tags)));
+        return registry.watch(tags, listener(sink, RegistryFeed::instances, () -> registry.tagDiscoverAsync(tags)));
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
         return registry.watch(
                 query,
                 Optional.empty(),
-                listener(
-                        sink,
-                        RegistryFeed::instances,
-                        SemanticAnswer::degraded,
-                        () -> registry.semanticDiscoverAsync(query, Optional.empty())));
+                listener(sink, RegistryFeed::instances, () -> registry.semanticDiscoverAsync(query, Optional.empty())));
     }
 
-    /** Extracts a value from a result. */
-    private interface Reading<A, R> {
-        R of(A answer);
-    }
-
-    private <A> WatchListener<A> listener(
-            Sink sink,
-            Reading<A, Collection<Instance>> instances,
-            Reading<A, Boolean> degraded,
-            Supplier<CompletionStage<A>> fallback) {
+    private <A extends Degradable> WatchListener<A> listener(
+            Sink sink, Function<A, Collection<Instance>> instances, Supplier<CompletionStage<A>> fallback) {
         return new WatchListener<>() {
             @Override
             public void changed(A answer) {
                 received = true;
                 failureLog.answered();
-                sink.listed(instances.of(answer), !degraded.of(answer));
+                sink.listed(instances.apply(answer), !answer.mayBeIncomplete());
             }
 
             @Override
@@ -100,7 +88,7 @@ final class RegistryFeed implements HostFeed {
                 // Fall back on a result in the client's cache, if there is one.
                 fallback.get().thenAccept(answer -> {
                     if (!received) {
-                        sink.listed(instances.of(answer), false);
+                        sink.listed(instances.apply(answer), false);
                     }
                 });
             }

@@ -183,7 +183,7 @@ public final class Cluster implements AutoCloseable {
         return find(entries, preferred, queried, deadlineNanos).thenCompose(found -> {
             ClusterView now = view();
             // An owner may have left during the lookup. Retry with the owners of the new view.
-            return found.degraded() && now != queried && deadlineNanos - ticker.getAsLong() > 0
+            return found.mayBeIncomplete() && now != queried && deadlineNanos - ticker.getAsLong() > 0
                     ? find(entries, preferred, now, deadlineNanos)
                     : CompletableFuture.completedFuture(found);
         });

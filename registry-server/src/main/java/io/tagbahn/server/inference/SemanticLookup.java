@@ -3,6 +3,7 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
@@ -34,7 +35,7 @@ import java.util.function.LongSupplier;
  * are merged.
  *
  * <p>All nodes must use the coordinator's set of ontologies. While a change replicates they differ briefly, and the
- * query is retried for up to 2 s or half its deadline. After that the mixed result is marked degraded.
+ * query is retried for up to 2 s or half its deadline. After that the mixed result is marked incomplete.
  */
 final class SemanticLookup {
 
@@ -138,7 +139,11 @@ final class SemanticLookup {
             reported.add("registry nodes currently use different sets of ontologies");
         }
         return new SemanticLookupResult(
-                found, version, responses.degraded() || mixed, reported, Set.copyOf(counted.keySet()));
+                found,
+                version,
+                mixed ? DegradedReason.INCOMPLETE : responses.degradedReason(),
+                reported,
+                Set.copyOf(counted.keySet()));
     }
 
     private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> response) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
@@ -11,12 +13,16 @@ import java.util.Set;
  *
  * @param found best first, up to the query's limit
  * @param ontologyVersion the set of ontologies that was used
- * @param degraded whether the result may be incomplete, or mixes different sets of ontologies
  * @param diagnostics human-readable hints
  * @param by the nodes that supplied the result
  */
 public record SemanticLookupResult(
-        List<Found> found, String ontologyVersion, boolean degraded, List<String> diagnostics, Set<String> by) {
+        List<Found> found,
+        String ontologyVersion,
+        DegradedReason degradedReason,
+        List<String> diagnostics,
+        Set<String> by)
+        implements Degradable {
 
     /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}

@@ -2,11 +2,11 @@
 package io.tagbahn.server.service;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NoPeersAvailable;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Signal;
@@ -14,6 +14,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
@@ -68,15 +69,15 @@ public final class DiscoveryService {
             if (!cluster.get().isAlone()) {
                 return cluster.get()
                         .find(List.of(name), deadlineNanos)
-                        .thenApply(found -> peers(name, found.peers().get(0), found.degraded(), found.answered()));
+                        .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
             }
             List<InstanceView> peers = new ArrayList<>(1);
             store.forEachInstance(name, peers::add);
-            return completed(peers(name, peers, store.isSelfPreserving(), true));
+            return completed(peers(name, peers, localReason(), Optional.empty()));
         });
     }
 
-    private DiscoverResult peers(String name, List<InstanceView> peers, boolean degraded, boolean answered) {
+    private DiscoverResult peers(String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         for (InstanceView peer : peers) {
             size.add(peer.encodedBytesMax());
@@ -88,15 +89,14 @@ public final class DiscoveryService {
                     Optional.empty());
         }
         if (peers.isEmpty()) {
-            throw answered && !degraded
-                    ? new NoPeersAvailable("no live instance of " + name, name)
-                    : ownersUnreachable();
+            throw gap.isPresent() ? gap.get().error() : new NoPeersAvailable("no live instance of " + name, name);
         }
-        return new DiscoverResult(peers, degraded);
+        return new DiscoverResult(peers, reason);
     }
 
-    private static NotReady ownersUnreachable() {
-        return new NotReady("no owner of the entry is reachable", Optional.of(RequestGuard.NOT_READY_RETRY));
+    /** The store of a single node is complete, but it may retain dead instances. */
+    private DegradedReason localReason() {
+        return store.isSelfPreserving() ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
     }
 
     /**
@@ -125,7 +125,7 @@ public final class DiscoveryService {
                 put(found, tag, peers(i, tag, size), size);
             }
         }
-        return checked(found, tags, size, store.isSelfPreserving(), true);
+        return checked(found, tags, size, localReason(), Optional.empty());
     }
 
     private CompletionStage<PeersByTag> lookUpInCluster(List<String> tags, long deadlineNanos) {
@@ -148,7 +148,7 @@ public final class DiscoveryService {
                     put(found, tag, peers, size);
                 }
             }
-            return checked(found, tags, size, lookup.degraded(), lookup.answered());
+            return checked(found, tags, size, lookup.degradedReason(), lookup.gap());
         });
     }
 
@@ -160,13 +160,13 @@ public final class DiscoveryService {
         }
     }
 
-    /** @param answered true if the owners responded; otherwise an empty result proves nothing */
+    /** @param gap if present, an empty result proves nothing */
     private static PeersByTag checked(
             Map<String, List<InstanceView>> found,
             List<String> tags,
             ResponseSize size,
-            boolean degraded,
-            boolean answered) {
+            DegradedReason reason,
+            Optional<ReadGap> gap) {
         if (!size.fits()) {
             throw new InvalidArgument(
                     "serviceTags",
@@ -174,11 +174,11 @@ public final class DiscoveryService {
                             + " bytes; request fewer tags per call");
         }
         if (found.isEmpty()) {
-            throw answered && !degraded
-                    ? new NoPeersAvailable("no live instance under any of the tags", tags.get(0))
-                    : ownersUnreachable();
+            throw gap.isPresent()
+                    ? gap.get().error()
+                    : new NoPeersAvailable("no live instance under any of the tags", tags.get(0));
         }
-        return new PeersByTag(found, degraded);
+        return new PeersByTag(found, reason);
     }
 
     private List<InstanceView> peers(int index, String tag, ResponseSize size) {
@@ -230,11 +230,14 @@ public final class DiscoveryService {
                             limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> guard.mayRead(caller, entry));
                     if (cluster.get().isAlone()) {
                         store.visitEntries(query.prefix(), after, page);
-                        return completed(page.build(false, store.isSelfPreserving()));
+                        return completed(page.build(false, localReason()));
                     }
                     int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
                     return fillPage(
-                            page, after, false, from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
+                            page,
+                            after,
+                            DegradedReason.NONE,
+                            from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
                 });
     }
 
@@ -242,7 +245,7 @@ public final class DiscoveryService {
     private static CompletionStage<NamesPage> fillPage(
             PageBuilder page,
             Optional<String> after,
-            boolean degradedSoFar,
+            DegradedReason reasonSoFar,
             Function<Optional<String>, CompletionStage<EntryPage>> entries) {
         return entries.apply(after).thenCompose(found -> {
             List<String> read = found.entries();
@@ -251,10 +254,10 @@ public final class DiscoveryService {
                     break;
                 }
             }
-            boolean degraded = degradedSoFar || found.degraded();
+            DegradedReason reason = reasonSoFar.worst(found.degradedReason());
             return found.more() && !read.isEmpty() && page.needsFirstEntry()
-                    ? fillPage(page, Optional.of(read.get(read.size() - 1)), degraded, entries)
-                    : completed(page.build(found.more(), degraded));
+                    ? fillPage(page, Optional.of(read.get(read.size() - 1)), reason, entries)
+                    : completed(page.build(found.more(), reason));
         });
     }
 

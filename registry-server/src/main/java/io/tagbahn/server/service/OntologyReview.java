@@ -35,7 +35,7 @@ final class OntologyReview {
     private final TreeSet<String> unknown = new TreeSet<>();
     private OntologyEffect effect = OntologyEffect.NONE;
     private int tagsUnknown;
-    private boolean degraded;
+    private boolean incomplete;
 
     record Review(List<String> warnings, OntologyEffect effect) {}
 
@@ -51,7 +51,7 @@ final class OntologyReview {
         return pages(Optional.empty(), withEffect).handle((done, error) -> {
             if (error != null) {
                 log.info("cannot check the ontology against the registered tags: {}", error.toString());
-                degraded = true;
+                incomplete = true;
             }
             return new Review(warnings(), effect);
         });
@@ -73,7 +73,7 @@ final class OntologyReview {
     }
 
     private void review(EntryPage page, boolean withEffect) {
-        degraded |= page.degraded();
+        incomplete |= page.mayBeIncomplete();
         List<Tag> tags = new ArrayList<>(page.entries().size());
         Closure after = draft.after();
         for (String entry : page.entries()) {
@@ -105,7 +105,7 @@ final class OntologyReview {
             warnings.add(tagsUnknown + (tagsUnknown == 1 ? " registered tag uses" : " registered tags use")
                     + " terms that no ontology defines, such as " + String.join(", ", some));
         }
-        if (degraded) {
+        if (incomplete) {
             warnings.add("some registered tags could not be checked");
         }
         return warnings;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
@@ -48,9 +49,9 @@ final class PageBuilder implements Predicate<String> {
         return names.isEmpty() && !more;
     }
 
-    NamesPage build(boolean moreElsewhere, boolean degraded) {
+    NamesPage build(boolean moreElsewhere, DegradedReason reason) {
         Optional<String> next =
                 more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).encode()) : Optional.empty();
-        return new NamesPage(names, next, degraded);
+        return new NamesPage(names, next, reason);
     }
 }

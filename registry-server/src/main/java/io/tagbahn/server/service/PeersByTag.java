@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,5 @@ import java.util.Map;
  * The live instances of each requested tag, keyed by the spelling used in the request.
  *
  * @param peers in request order; tags without a live instance are omitted
- * @param degraded true if the result may be incomplete or stale
  */
-public record PeersByTag(Map<String, List<InstanceView>> peers, boolean degraded) {}
+public record PeersByTag(Map<String, List<InstanceView>> peers, DegradedReason degradedReason) implements Degradable {}

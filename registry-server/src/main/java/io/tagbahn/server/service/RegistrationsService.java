@@ -2,6 +2,7 @@
 package io.tagbahn.server.service;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
@@ -55,15 +56,20 @@ public final class RegistrationsService {
                     ScanCursor from = cursor.map(
                                     text -> RegistrationsCursor.parse(text).position())
                             .orElse(ScanCursor.START);
-                    return page(caller, from, pageSize, pageSize, false, deadlineNanos);
+                    return page(caller, from, pageSize, pageSize, DegradedReason.NONE, deadlineNanos);
                 });
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
     private CompletionStage<RegistrationsPage> page(
-            Principal caller, ScanCursor from, int pageSize, int batchSize, boolean degradedSoFar, long deadlineNanos) {
+            Principal caller,
+            ScanCursor from,
+            int pageSize,
+            int batchSize,
+            DegradedReason reasonSoFar,
+            long deadlineNanos) {
         return cluster.get().records(from, batchSize, deadlineNanos).thenCompose(found -> {
-            boolean degraded = degradedSoFar || found.degraded();
+            DegradedReason reason = reasonSoFar.worst(found.degradedReason());
             List<Change.RecordCopy> visible = found.records().stream()
                     .filter(record -> maySee(caller, record))
                     .toList();
@@ -74,7 +80,7 @@ public final class RegistrationsService {
                         && (batchSize < REGISTRATIONS_PER_PAGE_MAX
                                 || next.orElseThrow().bucket() == from.bucket())) {
                     int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * batchSize);
-                    return page(caller, next.orElseThrow(), pageSize, more, degraded, deadlineNanos);
+                    return page(caller, next.orElseThrow(), pageSize, more, reason, deadlineNanos);
                 }
                 next = Optional.of(
                         returned.isEmpty()
@@ -84,7 +90,7 @@ public final class RegistrationsService {
             return CompletableFuture.completedFuture(new RegistrationsPage(
                     returned.stream().map(record -> viewFor(caller, record)).toList(),
                     next.map(place -> new RegistrationsCursor(place).encode()),
-                    degraded));
+                    reason));
         });
     }
 

@@ -77,6 +77,6 @@ public final class SemanticService {
         }
         // Diagnostics name near misses, which may be outside the token's limits.
         List<String> diagnostics = caller.isUnlimited() ? found.diagnostics() : List.of();
-        return new SemanticDiscoverResult(matches, found.ontologyVersion(), found.degraded(), diagnostics);
+        return new SemanticDiscoverResult(matches, found.ontologyVersion(), found.degradedReason(), diagnostics);
     }
 }

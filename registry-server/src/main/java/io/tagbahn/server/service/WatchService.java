@@ -12,6 +12,7 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchAnswer;
@@ -140,7 +141,7 @@ public final class WatchService {
                     "response would exceed this node's limit of " + limits.answerBytesMax()
                             + " bytes; watch fewer tags per call");
         }
-        return new PeersByTag(peers, found.degraded());
+        return new PeersByTag(peers, found.degradedReason());
     }
 
     /** Waits until the result of a semantic query differs from the state that the token identifies. */
@@ -232,7 +233,7 @@ public final class WatchService {
         CatalogReader catalog = cluster.get().catalog();
         return catalog.position(deadlineNanos)
                 .thenCompose(position -> catalog.page(position, Optional.empty(), limit, deadlineNanos)
-                        .thenApply(page -> toPage(position, page.orElseThrow(CatalogReader::incomplete), true)));
+                        .thenApply(page -> toPage(position, page.orElseThrow(ReadGap.RING_CHANGED::error), true)));
     }
 
     /** Returns the next page of the snapshot, or restarts it if nodes have joined or left since its first page. */

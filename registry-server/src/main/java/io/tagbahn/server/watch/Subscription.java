@@ -23,9 +23,9 @@ final class Subscription {
     boolean rerun;
 
     long startedNanos;
-    long degradedSinceNanos;
+    long incompleteSinceNanos;
     /** Whether the last result was incomplete. */
-    boolean degraded;
+    boolean incomplete;
     /** Whether {@link #result} is older than the last run of the query. */
     boolean stale;
     /** Why the last run failed, if it did. */

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** A result of a watched query, with the watch token that identifies it. */
-public sealed interface WatchAnswer {
+public sealed interface WatchAnswer extends Degradable {
 
     /** Estimated memory overhead of an object, excluding its text. */
     long FIXED_BYTES = 64;
@@ -19,25 +23,23 @@ public sealed interface WatchAnswer {
     /** Returns a hash of the result. Equal results have equal tokens on every node. */
     String token();
 
-    boolean degraded();
-
     /** Returns the nodes that produced the result. Changes on those nodes can change it. */
     Set<String> by();
 
     /** Returns the approximate memory size in bytes. */
     long bytes();
 
-    /** Returns whether any node responded, so that the result can be delivered. */
-    default boolean isKnown() {
-        return true;
+    /** Returns why the result says nothing and cannot be delivered; empty if it can. */
+    default Optional<ReadGap> unknownBecause() {
+        return Optional.empty();
     }
 
     /** The result of an exact lookup. */
     record Exact(LookupResult found, String token) implements WatchAnswer {
 
         @Override
-        public boolean degraded() {
-            return found.degraded();
+        public DegradedReason degradedReason() {
+            return found.degradedReason();
         }
 
         @Override
@@ -55,8 +57,8 @@ public sealed interface WatchAnswer {
         }
 
         @Override
-        public boolean isKnown() {
-            return found.answered();
+        public Optional<ReadGap> unknownBecause() {
+            return found.answered() ? Optional.empty() : found.gap();
         }
     }
 
@@ -64,8 +66,8 @@ public sealed interface WatchAnswer {
     record Semantic(SemanticLookupResult found, String token) implements WatchAnswer {
 
         @Override
-        public boolean degraded() {
-            return found.degraded();
+        public DegradedReason degradedReason() {
+            return found.degradedReason();
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.trace.Span;
@@ -54,7 +55,7 @@ public final class WatchHub implements AutoCloseable {
     /** How long a subscription without readers is kept for the next poll. */
     private static final Duration IDLE_RETENTION = Duration.ofSeconds(15);
     /** How long an incomplete result is withheld from readers that already have one. Longer than the query timeout. */
-    private static final Duration DEGRADED = Duration.ofSeconds(6);
+    private static final Duration HOLD_BACK = Duration.ofSeconds(6);
 
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -212,8 +213,8 @@ public final class WatchHub implements AutoCloseable {
         }
         feed.request();
         long nowNanos = ticker.getAsLong();
-        if (of != null && of.readers.isEmpty() && nowNanos - of.idleSinceNanos > DEGRADED.toNanos()) {
-            of.degraded = false; // the last incomplete result is too old to matter
+        if (of != null && of.readers.isEmpty() && nowNanos - of.idleSinceNanos > HOLD_BACK.toNanos()) {
+            of.incomplete = false; // the last incomplete result is too old to matter
         }
         if (of == null) {
             of = new Subscription(target);
@@ -430,9 +431,9 @@ public final class WatchHub implements AutoCloseable {
         subscription.running = false;
         long nowNanos = ticker.getAsLong();
         if (error != null || result == null) {
-            failed(subscription, error == null ? unreachable() : Futures.cause(error));
-        } else if (!result.isKnown()) {
-            failed(subscription, unreachable());
+            failed(subscription, error == null ? ReadGap.NO_RESPONSE.error() : Futures.cause(error));
+        } else if (result.unknownBecause().isPresent()) {
+            failed(subscription, result.unknownBecause().get().error());
         } else {
             onResult(subscription, result, nowNanos);
         }
@@ -441,24 +442,25 @@ public final class WatchHub implements AutoCloseable {
 
     private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
         subscription.failure = null;
-        subscription.stale = result.degraded() && isHeldBack(subscription, nowNanos);
-        subscription.degraded = result.degraded();
+        subscription.stale = result.mayBeIncomplete() && isHeldBack(subscription, nowNanos);
+        subscription.incomplete = result.mayBeIncomplete();
         if (!subscription.stale) {
             cache(subscription, result);
         }
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
-            boolean isOlder = reader.late && subscription.rerun && !result.degraded();
+            boolean isOlder = reader.late && subscription.rerun && !result.mayBeIncomplete();
             reader.late = false;
             if (!isOlder && (!subscription.stale || reader.token.isEmpty())) {
                 deliver(subscription, reader, result);
             }
         }
-        if (result.degraded()) {
+        if (result.mayBeIncomplete()) {
             rerunLater(subscription, RETRY_DELAY);
         } else if (subscription.rerun) {
             rerunLater(subscription, COALESCE);
-        } else if (!feed.followed().containsAll(result.by())) {
-            rerunLater(subscription, POLL_INTERVAL); // the feed does not follow a node that responded
+        } else if (result.degraded() || !feed.followed().containsAll(result.by())) {
+            // The feed reports neither the end of self-preservation nor changes on nodes that it does not follow.
+            rerunLater(subscription, POLL_INTERVAL);
         }
     }
 
@@ -471,14 +473,10 @@ public final class WatchHub implements AutoCloseable {
 
     /** A briefly incomplete result would look like a removal to a reader that has a complete one. */
     private static boolean isHeldBack(Subscription subscription, long nowNanos) {
-        if (!subscription.degraded) {
-            subscription.degradedSinceNanos = nowNanos;
+        if (!subscription.incomplete) {
+            subscription.incompleteSinceNanos = nowNanos;
         }
-        return nowNanos - subscription.degradedSinceNanos < DEGRADED.toNanos();
-    }
-
-    private static NotReady unreachable() {
-        return new NotReady("no owner of the watched data is reachable", Optional.empty());
+        return nowNanos - subscription.incompleteSinceNanos < HOLD_BACK.toNanos();
     }
 
     /**

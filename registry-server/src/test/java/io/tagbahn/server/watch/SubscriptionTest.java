@@ -18,7 +18,7 @@ class SubscriptionTest {
 
     @Test
     void unknownTokenUsesNoMemoryWhileItsReaderWaits() {
-        String own = WatchAnswer.of(new LookupResult(List.of(List.of()), false, true, Set.of()))
+        String own = WatchAnswer.of(new LookupResult(List.of(List.of()), Optional.empty(), false, true, Set.of()))
                 .token();
         assertThat(reader(own).token).hasValue(own);
         assertThat(reader("x".repeat(1_000_000)).token)

@@ -93,15 +93,15 @@ public final class CatalogReader {
                             nodes.put(node, changes.next());
                         }
                     });
-                    if (responses.degraded() || !ring.isCoveredBy(nodes.keySet())) {
-                        throw incomplete();
+                    if (!ring.isCoveredBy(nodes.keySet())) {
+                        throw (responses.anyFailed() ? ReadGap.NO_RESPONSE : ReadGap.PARTIAL_DATA).error();
                     }
                     return new Position(view.layout(), nodes);
                 });
     }
 
     private static boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
-        return !node.selfPreserving() && node.completeRings().contains(ring.hash());
+        return node.completeRings().contains(ring.hash());
     }
 
     /**
@@ -122,7 +122,7 @@ public final class CatalogReader {
         Optional<String> last = Optional.empty();
         for (EntryList list : lists.values()) {
             if (!isComplete(list.node(), view.listableRings().get(0))) {
-                throw incomplete();
+                throw ReadGap.PARTIAL_DATA.error();
             }
             if (list.more()) {
                 String end = list.entries().get(list.entries().size() - 1);
@@ -166,7 +166,7 @@ public final class CatalogReader {
             for (Map.Entry<String, CompletionStage<A>> node : calls.entrySet()) {
                 CompletableFuture<A> response = node.getValue().toCompletableFuture();
                 if (response.isCompletedExceptionally()) {
-                    throw incomplete();
+                    throw ReadGap.NO_RESPONSE.error();
                 }
                 responses.put(node.getKey(), response.join());
             }
@@ -231,11 +231,5 @@ public final class CatalogReader {
             }
         }
         return false;
-    }
-
-    /** Returns the error for a read that cannot reach all entries. */
-    public static NotReady incomplete() {
-        return new NotReady(
-                "some nodes that store entries are unreachable; retry later", Optional.of(Duration.ofSeconds(1)));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.EntryList;
@@ -44,13 +45,13 @@ public final class EntryListing {
                         EntryList::node,
                         error -> false)
                 .send()
-                .thenApply(responses -> merged(responses.byNode().values(), responses.degraded()));
+                .thenApply(responses -> merged(responses.byNode().values(), responses.degradedReason()));
     }
 
-    private EntryPage merged(Collection<EntryList> responses, boolean degraded) {
+    private EntryPage merged(Collection<EntryList> responses, DegradedReason reason) {
         if (responses.size() == 1) {
             EntryList only = responses.iterator().next();
-            return new EntryPage(only.entries(), only.more(), degraded);
+            return new EntryPage(only.entries(), only.more(), reason);
         }
         PriorityQueue<Cursor> heads = new PriorityQueue<>();
         boolean more = false;
@@ -79,7 +80,7 @@ public final class EntryListing {
                 break;
             }
         }
-        return new EntryPage(page, more, degraded);
+        return new EntryPage(page, more, reason);
     }
 
     private static boolean endsEarly(Collection<EntryList> responses, List<String> entries) {

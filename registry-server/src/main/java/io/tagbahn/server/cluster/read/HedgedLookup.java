@@ -308,19 +308,21 @@ public final class HedgedLookup {
             scheduled.clear();
             List<List<InstanceView>> all = new ArrayList<>(states.size());
             Set<String> by = new HashSet<>();
-            boolean degraded = selfPreserving;
+            Optional<ReadGap> gap = Optional.empty();
             boolean answered = states.isEmpty();
             for (EntryState of : states) {
                 List<InstanceView> complete = of.found;
                 List<InstanceView> part = of.partial;
-                degraded |= complete == null;
+                if (complete == null && gap.isEmpty()) {
+                    gap = Optional.of(part == null ? ReadGap.NO_RESPONSE : ReadGap.PARTIAL_DATA);
+                }
                 answered |= complete != null;
                 if (of.by != null) {
                     by.add(of.by);
                 }
                 all.add(complete != null ? complete : part != null ? part : List.of());
             }
-            found = new LookupResult(all, degraded, answered, Set.copyOf(by));
+            found = new LookupResult(all, gap, selfPreserving, answered, Set.copyOf(by));
         }
         result.complete(found);
     }

@@ -1,16 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * The result of a lookup across the cluster.
  *
  * @param peers the instances under each entry, in request order
- * @param degraded whether some of it may be incomplete or stale
+ * @param gap why some entry got no complete response; empty if all did
+ * @param expiryPaused whether a node that responded is in self-preservation
  * @param answered whether at least one entry got a complete response; if not, the result says nothing
  * @param by the nodes that supplied the result
  */
-public record LookupResult(List<List<InstanceView>> peers, boolean degraded, boolean answered, Set<String> by) {}
+public record LookupResult(
+        List<List<InstanceView>> peers, Optional<ReadGap> gap, boolean expiryPaused, boolean answered, Set<String> by)
+        implements Degradable {
+
+    @Override
+    public DegradedReason degradedReason() {
+        return ReadGap.degradedReason(gap.isPresent(), expiryPaused);
+    }
+}

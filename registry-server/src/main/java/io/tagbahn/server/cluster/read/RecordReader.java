@@ -71,7 +71,7 @@ public final class RecordReader {
                     }));
         }
         if (calls.isEmpty()) {
-            return CompletableFuture.failedFuture(CatalogReader.incomplete());
+            return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());
         }
         return Futures.all(calls).thenCompose(done -> {
             if (!lost.isEmpty()) {
@@ -85,12 +85,12 @@ public final class RecordReader {
     }
 
     private static RecordList merged(ClusterView view, Map<String, CopyPage> responses, int limit, int failed) {
-        boolean degraded = failed >= view.homesWanted();
+        boolean incomplete = failed >= view.homesWanted();
+        boolean expiryPaused = false;
         Optional<ScanCursor> end = Optional.empty();
         for (CopyPage copies : responses.values()) {
-            degraded |= copies.node().selfPreserving()
-                    || copies.node().ring() != view.hash()
-                    || !copies.node().bootstrapped();
+            expiryPaused |= copies.node().selfPreserving();
+            incomplete |= copies.node().ring() != view.hash() || !copies.node().bootstrapped();
             if (copies.next().isPresent()
                     && (end.isEmpty() || isBefore(copies.next().get(), end.get()))) {
                 end = copies.next(); // beyond it, this node may have unread records that sort before those of others
@@ -111,7 +111,7 @@ public final class RecordReader {
             InstanceId last = records.get(limit - 1).id();
             end = Optional.of(new ScanCursor(Buckets.of(last), Optional.of(last)));
         }
-        return new RecordList(records, end, degraded);
+        return new RecordList(records, end, ReadGap.degradedReason(incomplete, expiryPaused));
     }
 
     private static boolean isBefore(ScanCursor one, ScanCursor other) {

@@ -2,12 +2,11 @@
 package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.model.NotReady;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ReplicaStatus;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -44,8 +43,10 @@ public final class ScatterGather<P, A> {
      * The collected responses.
      *
      * @param complete the nodes whose responses together are complete; empty if there is no such set
+     * @param anyFailed whether a node that was asked did not respond
      */
-    public record Responses<A>(Map<String, A> byNode, Set<String> complete, boolean degraded) {}
+    public record Responses<A>(
+            Map<String, A> byNode, Set<String> complete, boolean anyFailed, DegradedReason degradedReason) {}
 
     /** @param isFinal true for an error that ends the request, because asking another node would not help */
     public ScatterGather(
@@ -120,13 +121,14 @@ public final class ScatterGather<P, A> {
 
     private synchronized CompletionStage<Responses<A>> conclude(Optional<Set<String>> complete) {
         if (responses.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new NotReady("no other node could be reached", Optional.of(Duration.ofSeconds(1))));
+            return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());
         }
-        boolean degraded = complete.isEmpty()
-                || responses.values().stream()
-                        .anyMatch(response -> statusOf.apply(response).selfPreserving());
-        return CompletableFuture.completedFuture(
-                new Responses<>(new LinkedHashMap<>(responses), complete.orElse(Set.of()), degraded));
+        boolean expiryPaused = responses.values().stream()
+                .anyMatch(response -> statusOf.apply(response).selfPreserving());
+        return CompletableFuture.completedFuture(new Responses<>(
+                new LinkedHashMap<>(responses),
+                complete.orElse(Set.of()),
+                !failed.isEmpty(),
+                ReadGap.degradedReason(complete.isEmpty(), expiryPaused)));
     }
 }

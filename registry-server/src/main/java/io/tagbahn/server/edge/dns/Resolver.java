@@ -186,8 +186,8 @@ final class Resolver {
     private static Collection<Instance> distinct(SemanticDiscoverResult found) {
         Map<Object, Instance> instances = new LinkedHashMap<>();
         found.found().forEach(match -> addAll(match.peers(), instances));
-        if (instances.isEmpty() && found.degraded()) {
-            throw new NotReady("no instances found, and some nodes could not be queried", Optional.empty());
+        if (instances.isEmpty() && found.mayBeIncomplete()) {
+            throw new NotReady("no instances found, but the result may be incomplete", Optional.empty());
         }
         return instances.values();
     }

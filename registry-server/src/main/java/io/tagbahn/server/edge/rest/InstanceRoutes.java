@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
@@ -184,7 +185,7 @@ final class InstanceRoutes {
                     json.writeStartObject();
                     JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
                     JsonViews.optional(json, "nextCursor", page.nextCursor());
-                    json.writeBooleanField("degraded", page.degraded());
+                    JsonViews.degraded(json, page);
                     json.writeEndObject();
                 }));
     }
@@ -224,14 +225,14 @@ final class InstanceRoutes {
         if (!tags.isEmpty()) {
             found = found.thenCompose(peers -> discovery
                     .tagDiscover(tags, call.context())
-                    .exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), false)))
+                    .exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), DegradedReason.NONE)))
                     .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
         return found.thenApply(peers -> HttpReply.json(json -> {
             json.writeStartObject();
             json.writeStringField("service", call.pathVariable());
             JsonViews.peers(json, "instances", filter.of(peers.peers()));
-            json.writeBooleanField("degraded", peers.degraded());
+            JsonViews.degraded(json, peers);
             json.writeEndObject();
         }));
     }
@@ -246,7 +247,7 @@ final class InstanceRoutes {
                     .forEach(peer -> carrying.add(peer.instance().id()));
             left.removeIf(peer -> !carrying.contains(peer.instance().id()));
         }
-        return new DiscoverResult(left, of.degraded() || tagged.degraded());
+        return new DiscoverResult(left, of.degradedReason().worst(tagged.degradedReason()));
     }
 
     private CompletionStage<HttpReply> lookup(HttpCall call) {
@@ -270,7 +271,7 @@ final class InstanceRoutes {
                     found.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));
                     json.writeStartObject();
                     JsonViews.byTag(json, filtered);
-                    json.writeBooleanField("degraded", found.degraded());
+                    JsonViews.degraded(json, found);
                     json.writeEndObject();
                 }));
     }

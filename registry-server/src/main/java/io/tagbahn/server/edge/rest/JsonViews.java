@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HeartbeatResult;
@@ -208,8 +209,15 @@ final class JsonViews {
         }
         json.writeEndArray();
         json.writeStringField("ontologyVersion", found.ontologyVersion());
-        json.writeBooleanField("degraded", found.degraded());
+        degraded(json, found);
         texts(json, "diagnostics", found.diagnostics());
+    }
+
+    static void degraded(JsonGenerator json, Degradable result) throws IOException {
+        json.writeBooleanField("degraded", result.degraded());
+        if (result.degraded()) {
+            json.writeStringField("degradedReason", result.degradedReason().name());
+        }
     }
 
     static void ontology(JsonGenerator json, OntologyInfo info) throws IOException {

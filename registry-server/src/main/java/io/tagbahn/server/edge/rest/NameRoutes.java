@@ -78,7 +78,8 @@ final class NameRoutes {
                             names.add(entry);
                         }
                     }
-                    NamesPage both = new NamesPage(names, page.nextCursor(), soFar.degraded() || page.degraded());
+                    NamesPage both = new NamesPage(
+                            names, page.nextCursor(), soFar.degradedReason().worst(page.degradedReason()));
                     return names.size() >= limit || page.nextCursor().isEmpty() || scansLeft == 1
                             ? CompletableFuture.completedFuture(both)
                             : names(prefix, limit, page.nextCursor(), scansLeft - 1, both, context);
@@ -98,7 +99,7 @@ final class NameRoutes {
             json.writeStartObject();
             JsonViews.texts(json, name, page.names());
             JsonViews.optional(json, "nextCursor", page.nextCursor());
-            json.writeBooleanField("degraded", page.degraded());
+            JsonViews.degraded(json, page);
             json.writeEndObject();
         });
     }

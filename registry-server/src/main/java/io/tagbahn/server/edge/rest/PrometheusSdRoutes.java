@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -77,13 +78,13 @@ final class PrometheusSdRoutes {
         }
         if (service.isPresent()) {
             return orNone(discovery.discover(service.get(), call.context()).thenApply(found -> {
-                checkComplete(found.degraded());
+                checkComplete(found);
                 return instances(found.peers());
             }));
         }
         if (!tags.isEmpty()) {
             return orNone(discovery.tagDiscover(tags, call.context()).thenApply(found -> {
-                checkComplete(found.degraded());
+                checkComplete(found);
                 Map<String, Instance> byId = new LinkedHashMap<>();
                 found.peers()
                         .values()
@@ -100,11 +101,13 @@ final class PrometheusSdRoutes {
     }
 
     /**
-     * Fails on a degraded result: the format cannot mark it as partial, so Prometheus would drop the missing targets.
+     * Fails on an incomplete result: the format cannot mark it, so Prometheus would drop the missing targets.
      */
-    private static void checkComplete(boolean degraded) {
-        if (degraded) {
-            throw new NotReady("the targets may be incomplete or stale; retry later", Optional.empty());
+    private static void checkComplete(Degradable result) {
+        if (result.mayBeIncomplete()) {
+            throw new NotReady(
+                    "targets may be missing, because some nodes did not respond or have only part of their data; retry later",
+                    Optional.empty());
         }
     }
 
@@ -116,7 +119,7 @@ final class PrometheusSdRoutes {
     private CompletionStage<List<Instance>> all(
             Optional<String> cursor, int pagesLeft, List<Instance> soFar, CallContext context) {
         return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
-            checkComplete(page.degraded());
+            checkComplete(page);
             if (page.nextCursor().isPresent() && pagesLeft == 1) {
                 throw new InvalidArgument(
                         "service", "too many registrations for one response; filter by service or tag");

@@ -107,7 +107,7 @@ final class WatchRoutes {
         json.writeBooleanField("changed", isChange(update));
         if (update.tags().isPresent()) {
             JsonViews.byTag(json, update.tags().get().peers());
-            json.writeBooleanField("degraded", update.tags().get().degraded());
+            JsonViews.degraded(json, update.tags().get());
         }
         if (update.semantic().isPresent()) {
             JsonViews.matches(json, update.semantic().get(), explained);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
@@ -277,12 +278,14 @@ sealed interface DescribedResource {
     }
 
     /** The registry snapshot itself. */
-    record OfRegistry(Instant readAt, boolean degraded, String ontologyVersion) implements DescribedResource {
+    record OfRegistry(Instant readAt, DegradedReason degradedReason, String ontologyVersion)
+            implements DescribedResource {
 
         private static final Set<Node> PREDICATES = Set.of(
                 RegistryVocabulary.A,
                 RegistryVocabulary.READ_AT,
                 RegistryVocabulary.DEGRADED,
+                RegistryVocabulary.DEGRADED_REASON,
                 RegistryVocabulary.ONTOLOGY_VERSION);
 
         @Override
@@ -302,7 +305,10 @@ sealed interface DescribedResource {
             sink.accept(
                     node(),
                     RegistryVocabulary.DEGRADED,
-                    RegistryVocabulary.typed(Boolean.toString(degraded), XSDDatatype.XSDboolean));
+                    RegistryVocabulary.typed(Boolean.toString(degradedReason.isDegraded()), XSDDatatype.XSDboolean));
+            if (degradedReason.isDegraded()) {
+                sink.accept(node(), RegistryVocabulary.DEGRADED_REASON, RegistryVocabulary.text(degradedReason.name()));
+            }
             sink.accept(node(), RegistryVocabulary.ONTOLOGY_VERSION, RegistryVocabulary.text(ontologyVersion));
         }
     }

@@ -2,12 +2,14 @@
 package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.service.SemanticDiscoverResult;
 import io.tagbahn.server.service.SemanticService;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +35,7 @@ final class InferredMatches {
     private final CallContext context;
     private final Map<Node, Map<Node, List<Node>>> cache = new HashMap<>();
     private int patterns;
+    private DegradedReason degradedReason = DegradedReason.NONE;
 
     InferredMatches(SemanticService semantic, CallContext context) {
         this.semantic = semantic;
@@ -60,6 +63,11 @@ final class InferredMatches {
         return tags;
     }
 
+    /** Returns the worst reason among the lookups so far. */
+    DegradedReason degradedReason() {
+        return degradedReason;
+    }
+
     private static MatchMode mode(Node predicate) {
         if (predicate.equals(RegistryVocabulary.COVERS)) {
             return MatchMode.COVER;
@@ -72,10 +80,10 @@ final class InferredMatches {
             MatchQuery query =
                     MatchQuery.of(TagPattern.parse(pattern)).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
             Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
-            return BlockingCalls.await(
-                            semantic.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left)
-                    .found()
-                    .stream()
+            SemanticDiscoverResult result = BlockingCalls.await(
+                    semantic.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left);
+            degradedReason = degradedReason.worst(result.degradedReason());
+            return result.found().stream()
                     .map(found -> RegistryVocabulary.tag(found.match().tag()))
                     .toList();
         } catch (NoPeersAvailable e) {

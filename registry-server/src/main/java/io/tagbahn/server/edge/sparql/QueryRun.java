@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -106,7 +107,8 @@ final class QueryRun {
         return known;
     }
 
-    WebResponse execute(Map<String, String> headers) {
+    /** @param headers called after the query has run */
+    WebResponse execute(Supplier<Map<String, String>> headers) {
         BoundedBytes out = new BoundedBytes(budget, config.answerBytes());
         if (query.isAskType()) {
             try (QueryExec execution = execution(query)) {
@@ -121,7 +123,7 @@ final class QueryRun {
             graph.getPrefixMapping().setNsPrefixes(query.getPrefixMapping());
             RDFWriter.source(graph).format(format.graph()).output(out);
         }
-        return new WebResponse(200, format.contentType(), out.buffer(), headers);
+        return new WebResponse(200, format.contentType(), out.buffer(), headers.get());
     }
 
     private QueryExec execution(Query executed) {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.OntologyInfo;
@@ -79,7 +80,7 @@ final class RegistryReader {
         Map<String, String> tags = new HashMap<>();
         List<RegistrationView> registrations = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
-        boolean degraded = false;
+        DegradedReason reason = DegradedReason.NONE;
         long bytes = 0;
         do {
             budget.step();
@@ -102,11 +103,11 @@ final class RegistryReader {
                         "registry snapshot exceeds this node's SPARQL limit of " + config.copyBytes()
                                 + " bytes (sparql.copy-bytes)");
             }
-            degraded |= page.degraded();
+            reason = reason.worst(page.degradedReason());
             cursor = page.nextCursor();
         } while (cursor.isPresent());
         return new RegistrySnapshot(
-                new RegistrySnapshot.Contents(registrations, members, ontologies, closure, readAt, degraded),
+                new RegistrySnapshot.Contents(registrations, members, ontologies, closure, readAt, reason),
                 began,
                 ticker.getAsLong() - began);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Member;
@@ -57,7 +58,6 @@ final class RegistrySnapshot {
      * The contents of a snapshot.
      *
      * @param readAt when reading started
-     * @param degraded whether data may be missing
      */
     record Contents(
             List<RegistrationView> registrations,
@@ -65,7 +65,7 @@ final class RegistrySnapshot {
             List<OntologyInfo> ontologies,
             Closure closure,
             Instant readAt,
-            boolean degraded) {}
+            DegradedReason degradedReason) {}
 
     /**
      * @param readNanos when reading started
@@ -85,8 +85,8 @@ final class RegistrySnapshot {
         return tookNanos;
     }
 
-    boolean isDegraded() {
-        return contents.degraded();
+    DegradedReason degradedReason() {
+        return contents.degradedReason();
     }
 
     List<OntologyInfo> ontologies() {
@@ -97,7 +97,9 @@ final class RegistrySnapshot {
         if (!isPrepared) {
             byNode.clear();
             add(new DescribedResource.OfRegistry(
-                    contents.readAt(), contents.degraded(), contents.closure().version()));
+                    contents.readAt(),
+                    contents.degradedReason(),
+                    contents.closure().version()));
             contents.members()
                     .forEach(member ->
                             add(new DescribedResource.OfMember(RegistryVocabulary.member(member.id()), member)));

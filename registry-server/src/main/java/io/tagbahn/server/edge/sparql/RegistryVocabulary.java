@@ -68,6 +68,7 @@ final class RegistryVocabulary {
 
     static final Node READ_AT = term("readAt");
     static final Node DEGRADED = term("degraded");
+    static final Node DEGRADED_REASON = term("degradedReason");
     static final Node ONTOLOGY_VERSION = term("ontologyVersion");
     static final Node TRIPLES = term("triples");
     static final Node CONTENT_HASH = term("contentHash");

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -54,6 +55,8 @@ public final class SparqlResource implements WebResource, AutoCloseable {
 
     /** Present if the snapshot may be incomplete. */
     static final String DEGRADED_HEADER = "tagbahn-degraded";
+
+    static final String DEGRADED_REASON_HEADER = "tagbahn-degraded-reason";
 
     private final RegistryReader reader;
     private final SemanticService semantic;
@@ -179,23 +182,21 @@ public final class SparqlResource implements WebResource, AutoCloseable {
                                     + "application/sparql-results+xml, text/csv and text/tab-separated-values");
         }
         RegistrySnapshot snapshot = reader.snapshot(context, budget);
+        long ageNanos = snapshot.ageNanos(ticker.getAsLong());
+        InferredMatches inferred = new InferredMatches(semantic, context);
+        return new QueryRun(request, query, format.get(), snapshot, inferred, ontologies, context, config, budget)
+                .execute(() -> headers(ageNanos, snapshot.degradedReason().worst(inferred.degradedReason())));
+    }
+
+    private static Map<String, String> headers(long ageNanos, DegradedReason reason) {
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(snapshot.ageNanos(ticker.getAsLong()))));
-        if (snapshot.isDegraded()) {
+        headers.put(AGE_HEADER, Long.toString(TimeUnit.NANOSECONDS.toMillis(ageNanos)));
+        if (reason.isDegraded()) {
             headers.put(DEGRADED_HEADER, "true");
+            headers.put(DEGRADED_REASON_HEADER, reason.name());
         }
         headers.put("vary", "accept");
-        return new QueryRun(
-                        request,
-                        query,
-                        format.get(),
-                        snapshot,
-                        new InferredMatches(semantic, context),
-                        ontologies,
-                        context,
-                        config,
-                        budget)
-                .execute(headers);
+        return headers;
     }
 
     /** Builds a problem response (RFC 9457) for an HTTP-level error. */

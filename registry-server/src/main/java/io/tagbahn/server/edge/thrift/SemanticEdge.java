@@ -19,6 +19,7 @@ import io.tagbahn.thrift.PutOntologyQuery;
 import io.tagbahn.thrift.SemanticMatch;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.SemanticResult;
+import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WireSemantics;
 import java.nio.ByteBuffer;
@@ -101,7 +102,7 @@ final class SemanticEdge {
         }
         SemanticResult result = new SemanticResult(matches, found.ontologyVersion());
         if (found.degraded()) {
-            result.setDegraded(true);
+            result.setDegraded(true).setDegradedReason(WireDiscovery.toWire(found.degradedReason()));
         }
         if (!found.diagnostics().isEmpty()) {
             result.setDiagnostics(found.diagnostics());

@@ -206,7 +206,7 @@ public final class ThriftEdge {
     private static DiscoveryResult toWire(DiscoverResult found) {
         DiscoveryResult result = new DiscoveryResult(peers(found.peers()));
         if (found.degraded()) {
-            result.setDegraded(true);
+            result.setDegraded(true).setDegradedReason(WireDiscovery.toWire(found.degradedReason()));
         }
         return result;
     }
@@ -216,7 +216,7 @@ public final class ThriftEdge {
         found.peers().forEach((tag, instances) -> peers.put(tag, peers(instances)));
         TagDiscoveryResult result = new TagDiscoveryResult(peers);
         if (found.degraded()) {
-            result.setDegraded(true);
+            result.setDegraded(true).setDegradedReason(WireDiscovery.toWire(found.degradedReason()));
         }
         return result;
     }

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.NotReady;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The cause of an incomplete read. */
+public enum ReadGap {
+    NO_RESPONSE("the nodes that store the requested data did not respond in time; retry later"),
+    PARTIAL_DATA("the nodes that responded have only part of the requested data: they are bootstrapping, "
+            + "recovering from the loss of other nodes, or full; retry later"),
+    RING_CHANGED("nodes joined or left during the request; retry");
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final String message;
+
+    ReadGap(String message) {
+        this.message = message;
+    }
+
+    /** Returns the error for a read that cannot be answered because of this gap. */
+    public NotReady error() {
+        return new NotReady(message, Optional.of(RETRY_AFTER));
+    }
+
+    static DegradedReason degradedReason(boolean incomplete, boolean expiryPaused) {
+        if (incomplete) {
+            return DegradedReason.INCOMPLETE;
+        }
+        return expiryPaused ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
+    }
+}
