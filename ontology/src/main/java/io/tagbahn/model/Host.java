@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Host {
 
     private static final Pattern LABEL = Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?");
+    private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):\\d+");
     private static final int NAME_CHARS_MAX = 253;
     private static final int TEXT_CHARS_MAX = 300;
 
@@ -39,6 +40,16 @@ public final class Host {
         if (text.isEmpty() || text.length() > TEXT_CHARS_MAX) {
             throw new InvalidArgument(
                     "host", "must be an IPv4 or IPv6 address, or a host name of at most 253 characters");
+        }
+        if (text.contains("://")) {
+            throw new InvalidArgument("host", "must be a host name or an IP address, without a scheme such as http://");
+        }
+        if (text.indexOf('/') >= 0) {
+            throw new InvalidArgument(
+                    "host", "must be a host name or an IP address, without a path or a prefix length");
+        }
+        if (text.indexOf(':') >= 0 && WITH_PORT.matcher(text).matches()) {
+            throw new InvalidArgument("host", "must not include a port; give the port separately");
         }
         boolean bracketed = text.startsWith("[") && text.endsWith("]");
         String bare = bracketed ? text.substring(1, text.length() - 1) : text;

@@ -12,8 +12,15 @@ public record Locality(Optional<String> node, Optional<String> zone, Optional<St
     /** A locality with no known parts. */
     public static final Locality UNKNOWN = new Locality(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** @throws InvalidArgument if a name is empty, too long or contains a control character */
+    /**
+     * Treats an empty name, as from an unset environment variable, as absent.
+     *
+     * @throws InvalidArgument if a name is too long or contains a control character
+     */
     public Locality {
+        node = node.filter(name -> !name.isEmpty());
+        zone = zone.filter(name -> !name.isEmpty());
+        region = region.filter(name -> !name.isEmpty());
         node.ifPresent(name -> Text.checked("node", name, BYTES_MAX));
         zone.ifPresent(name -> Text.checked("zone", name, BYTES_MAX));
         region.ifPresent(name -> Text.checked("region", name, BYTES_MAX));

@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A likely mistake in a tag that was registered anyway. */
+/**
+ * A likely mistake in a registration that was accepted anyway.
+ *
+ * @param tag the tag concerned, or {@code host} or {@code lease} for a warning about that field
+ */
 public record TagWarning(String tag, String message) {
 
     /** Returns a warning for each IRI in the tag that is valid but not in normal form (RFC 3987, section 5.3). */

@@ -12,6 +12,7 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.access.Permissions;
@@ -86,11 +87,46 @@ public final class OntologyService {
      * @return fails with {@link InvalidArgument}, including the line and column if they are known
      */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
+        return put(put, Condition.NONE, context);
+    }
+
+    /** A condition on the stored ontology. It is checked atomically with this node's other changes. */
+    @FunctionalInterface
+    public interface Condition {
+
+        Condition NONE = contentHash -> true;
+
+        /** @param contentHash of the stored document; empty if there is none */
+        boolean holds(Optional<String> contentHash);
+    }
+
+    private void check(Iri iri, Condition condition) {
+        Optional<OntologyHead> head = repository().active().head(iri.value());
+        Optional<String> hash = head.filter(known -> !known.isRemoved()).map(OntologyHead::contentHash);
+        if (!condition.holds(hash)) {
+            throw new StaleGeneration(
+                    "ontology " + iri.value()
+                            + hash.map(text -> " has the content hash " + text).orElse(" does not exist"),
+                    head.map(OntologyHead::version).orElse(0L));
+        }
+    }
+
+    /** Returns the last check of a change, which the repository runs in the same task that applies it. */
+    private Runnable admission(Iri iri, Condition condition, long deadlineNanos) {
+        return () -> {
+            guard.checkDeadline(deadlineNanos);
+            check(iri, condition);
+        };
+    }
+
+    /** Like {@link #put(OntologyPut, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
+    public CompletionStage<OntologyReceipt> put(OntologyPut put, Condition condition, CallContext context) {
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     Compression.check(put.contentEncoding());
                     RdfFormat format = RdfFormat.ofMediaType(put.mediaType());
                     OntologyRepository repository = repository();
+                    check(put.iri(), condition); // also here, to save parsing the document
                     if (!drafts.tryAcquire()) {
                         throw new Overloaded(
                                 "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX
@@ -99,7 +135,7 @@ public final class OntologyService {
                                 Optional.of(DRAFTS_RETRY));
                     }
                     long version = nextVersion(put.iri());
-                    return withCleanup(() -> put(put, format, repository, version, deadlineNanos), () -> {
+                    return withCleanup(() -> put(put, condition, format, repository, version, deadlineNanos), () -> {
                         changing.remove(put.iri(), version);
                         drafts.release();
                     });
@@ -130,7 +166,12 @@ public final class OntologyService {
     }
 
     private CompletionStage<OntologyReceipt> put(
-            OntologyPut put, RdfFormat format, OntologyRepository repository, long version, long deadlineNanos) {
+            OntologyPut put,
+            Condition condition,
+            RdfFormat format,
+            OntologyRepository repository,
+            long version,
+            long deadlineNanos) {
         int bytesMax = repository.config().document().bytesMax();
         return repository
                 .draft(put.iri(), format, () -> {
@@ -139,8 +180,9 @@ public final class OntologyService {
                 })
                 .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, deadlineNanos)
                         .review(put.dryRun())
-                        .thenCompose(review ->
-                                put.dryRun() ? dryRun(draft, review) : apply(version, draft, review, deadlineNanos)));
+                        .thenCompose(review -> put.dryRun()
+                                ? dryRun(draft, review)
+                                : apply(version, condition, draft, review, deadlineNanos)));
     }
 
     private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
@@ -154,14 +196,14 @@ public final class OntologyService {
     }
 
     private CompletionStage<OntologyReceipt> apply(
-            long version, OntologyDraft draft, OntologyReview.Review review, long deadlineNanos) {
+            long version, Condition condition, OntologyDraft draft, OntologyReview.Review review, long deadlineNanos) {
         OntologyHead head = new OntologyHead(
                 draft.ontology().iri().value(),
                 version,
                 draft.ontology().contentHash(),
                 draft.format().mediaType(),
                 draft.document().length);
-        Runnable admission = () -> guard.checkDeadline(deadlineNanos);
+        Runnable admission = admission(draft.ontology().iri(), condition, deadlineNanos);
         return replicator
                 .get()
                 .replicate(head, draft.document(), admission, deadlineNanos)
@@ -222,6 +264,11 @@ public final class OntologyService {
      * @return fails with {@link NotFound}
      */
     public CompletionStage<Void> remove(Iri iri, CallContext context) {
+        return remove(iri, Condition.NONE, context);
+    }
+
+    /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
+    public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
         CompletionStage<Void> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     head(iri);
@@ -232,7 +279,7 @@ public final class OntologyService {
                                     .replicate(
                                             OntologyHead.removed(iri.value(), version),
                                             new byte[0],
-                                            () -> guard.checkDeadline(deadlineNanos),
+                                            admission(iri, condition, deadlineNanos),
                                             deadlineNanos)
                                     .thenAccept(missing -> {}),
                             () -> changing.remove(iri, version));

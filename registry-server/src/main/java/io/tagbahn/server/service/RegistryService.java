@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Registers, renews and deregisters instances, and reports the status of the node and the cluster.
@@ -117,8 +118,16 @@ public final class RegistryService {
                     written.lease().dividedBy(3),
                     written.copiesMade(),
                     written.copiesWanted(),
-                    warnings));
+                    first(RegistrationWarnings.ofInstance(request, written.lease()), warnings)));
         });
+    }
+
+    private static List<TagWarning> first(List<TagWarning> ofInstance, List<TagWarning> ofTags) {
+        return ofInstance.isEmpty()
+                ? ofTags
+                : Stream.concat(ofInstance.stream(), ofTags.stream())
+                        .limit(WARNINGS_MAX)
+                        .toList();
     }
 
     private List<TagWarning> warnings(List<Tag> tags) {
@@ -130,7 +139,10 @@ public final class RegistryService {
         for (Tag tag : tags) {
             List<TagWarning> of = TagWarning.allOf(tag, harmless);
             harmless = of.isEmpty() ? tag : harmless;
-            if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
+            Optional<TagWarning> unexpanded = RegistrationWarnings.ofTag(tag);
+            if (unexpanded.isPresent()) {
+                of = List.of(unexpanded.get());
+            } else if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
                 of = new ArrayList<>(of);
                 of.addAll(closure.warnings(tag));
             }

@@ -548,6 +548,14 @@ final class HttpApiTest {
         assertThat(seen).as("every operation has been tried").isEqualTo(all);
     }
 
+    /** The document itself leaves responses open, so that generated clients accept fields added later. */
+    private static void forbidUndocumentedFields(JsonNode node) {
+        node.forEach(HttpApiTest::forbidUndocumentedFields);
+        if (node.path("type").asText().equals("object") && node.has("properties")) {
+            ((ObjectNode) node).put("additionalProperties", false);
+        }
+    }
+
     private static void check(
             JsonSchemaFactory factory, JsonNode document, Set<String> seen, String method, String path, Answer answer) {
         seen.add(method + " " + path);
@@ -575,7 +583,8 @@ final class HttpApiTest {
             return;
         }
         ObjectNode schema = ((ObjectNode) content.get("schema")).deepCopy();
-        schema.set("components", document.get("components"));
+        schema.set("components", document.get("components").deepCopy());
+        forbidUndocumentedFields(schema);
         Set<ValidationMessage> wrong = factory.getSchema(schema).validate(answer.json());
         assertThat(wrong)
                 .as("%s %s: %s", method, path, answer.response().body())

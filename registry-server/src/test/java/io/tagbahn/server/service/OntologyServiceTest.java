@@ -8,6 +8,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -79,6 +80,10 @@ class OntologyServiceTest {
     }
 
     private CompletionStage<OntologyReceipt> put(Iri iri, String name) {
+        return put(iri, name, OntologyService.Condition.NONE);
+    }
+
+    private CompletionStage<OntologyReceipt> put(Iri iri, String name, OntologyService.Condition condition) {
         String document = "<urn:x:" + name + "> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:x:b> .";
         return service.put(
                 new OntologyPut(
@@ -87,6 +92,7 @@ class OntologyServiceTest {
                         "text/turtle",
                         Optional.empty(),
                         false),
+                condition,
                 CallContext.NONE.withDeadline(DEADLINE));
     }
 
@@ -103,6 +109,18 @@ class OntologyServiceTest {
                 .thenApply(error -> error.getCause() == null ? error : error.getCause())
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void ofTwoChangesWhoseConditionHeldOnArrivalOnlyOneIsApplied() throws Exception {
+        CompletionStage<OntologyReceipt> first = put(IRI, "a", Optional::isEmpty);
+        CompletionStage<OntologyReceipt> second = put(IRI, "c", Optional::isEmpty);
+
+        held.complete(null);
+
+        assertThat(failure(second)).isInstanceOf(StaleGeneration.class);
+        assertThat(get(service.list(CallContext.NONE)))
+                .containsExactly(get(first).info());
     }
 
     @Test

@@ -299,6 +299,10 @@ final class Exchange {
         if (cause instanceof RegistryException error) {
             return Problems.of(error).response();
         }
+        if (cause instanceof Preconditions.Failed failed) {
+            return Problems.preconditionFailed(String.valueOf(failed.getMessage()))
+                    .response();
+        }
         if (cause instanceof HttpCall.UnsupportedBody body) {
             return body.problem().response();
         }

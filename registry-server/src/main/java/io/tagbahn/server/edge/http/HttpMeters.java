@@ -35,6 +35,8 @@ final class HttpMeters {
         if (cause instanceof Overloaded overloaded) {
             meters.signalled(overloaded.signal());
         }
-        return cause instanceof HttpCall.UnsupportedBody ? CallMeters.Outcome.INVALID : CallMeters.Outcome.of(cause);
+        return cause instanceof HttpCall.UnsupportedBody || cause instanceof Preconditions.Failed
+                ? CallMeters.Outcome.INVALID
+                : CallMeters.Outcome.of(cause);
     }
 }

@@ -197,6 +197,10 @@ public final class Problems {
                         + "'; use localhost or an IP address, or set http.listen to a non-loopback address");
     }
 
+    static Problem preconditionFailed(String detail) {
+        return Problem.of(412, "precondition-failed", "Precondition failed", detail);
+    }
+
     static Problem tooLarge(long most) {
         return Problem.of(413, "body-too-large", "Request body too large", "the limit is " + most + " bytes");
     }

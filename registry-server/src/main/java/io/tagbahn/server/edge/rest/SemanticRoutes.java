@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.rest;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Preconditions;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.OntologyPut;
@@ -23,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The routes for semantic queries and ontologies. */
@@ -75,7 +79,9 @@ final class SemanticRoutes {
 
     private static MatchMode mode(String text) {
         try {
-            return MatchMode.valueOf(text.toUpperCase(Locale.ROOT));
+            return text.equalsIgnoreCase("specialize")
+                    ? MatchMode.SPECIALISE
+                    : MatchMode.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new InvalidArgument("mode", "must be one of specialise, cover, any, got '" + text + "'");
         }
@@ -103,12 +109,14 @@ final class SemanticRoutes {
 
     private CompletionStage<HttpReply> get(HttpCall call) {
         boolean gzip = call.accepts(GZIP);
+        Preconditions preconditions = Preconditions.of(call.request());
         return ontologies
                 .get(iri(call), gzip, call.context())
                 .thenApply(encoded -> HttpReply.of(() -> {
                     OntologyDocument document = encoded.document();
-                    String tag = "\"" + document.info().contentHash()
-                            + (encoded.contentEncoding().isPresent() ? "-gz" : "") + "\"";
+                    String tag = entityTag(
+                            document.info().contentHash(),
+                            encoded.contentEncoding().isPresent());
                     Map<String, String> headers = new LinkedHashMap<>(Map.of(
                             "etag", tag,
                             "vary", "accept-encoding",
@@ -116,14 +124,8 @@ final class SemanticRoutes {
                             // The document is untrusted, so browsers must not run it as a page.
                             "content-security-policy", "sandbox; default-src 'none'"));
                     encoded.contentEncoding().ifPresent(encoding -> headers.put("content-encoding", encoding));
-                    if (call.request()
-                            .header("if-none-match")
-                            .filter(tag::equals)
-                            .isPresent()) {
-                        headers.remove("content-encoding");
-                        return new WebResponse(304, "", ByteBuffer.allocate(0), headers);
-                    }
-                    return new WebResponse(200, document.mediaType(), ByteBuffer.wrap(document.document()), headers);
+                    return preconditions.read(
+                            new WebResponse(200, document.mediaType(), ByteBuffer.wrap(document.document()), headers));
                 }));
     }
 
@@ -135,12 +137,35 @@ final class SemanticRoutes {
         OntologyPut put =
                 new OntologyPut(iri(call), call.request().body(), call.contentType(), encoding, call.flag("dryRun"));
         return ontologies
-                .put(put, call.context())
+                .put(put, condition(call), call.context())
+                .exceptionallyCompose(SemanticRoutes::preconditionFailed)
                 .thenApply(receipt -> HttpReply.json(json -> JsonViews.receipt(json, receipt)));
     }
 
     private CompletionStage<HttpReply> remove(HttpCall call) {
-        return ontologies.remove(iri(call), call.context()).thenApply(done -> HttpReply.noContent());
+        return ontologies
+                .remove(iri(call), condition(call), call.context())
+                .exceptionallyCompose(SemanticRoutes::preconditionFailed)
+                .thenApply(done -> HttpReply.noContent());
+    }
+
+    private static String entityTag(String contentHash, boolean gzip) {
+        return "\"" + contentHash + (gzip ? "-gz" : "") + "\"";
+    }
+
+    /** A write accepts the tag of either encoding, because many clients ask for gzip without saying so to their user. */
+    private static OntologyService.Condition condition(HttpCall call) {
+        Preconditions preconditions = Preconditions.of(call.request());
+        return contentHash -> preconditions.allowWrite(contentHash
+                .map(hash -> List.of(entityTag(hash, false), entityTag(hash, true)))
+                .orElse(List.of()));
+    }
+
+    private static <T> CompletionStage<T> preconditionFailed(Throwable error) {
+        return CompletableFuture.failedFuture(
+                Futures.cause(error) instanceof StaleGeneration stale
+                        ? new Preconditions.Failed(String.valueOf(stale.getMessage()))
+                        : error);
     }
 
     private static Iri iri(HttpCall call) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Preconditions;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
 import java.io.IOException;
@@ -106,14 +107,10 @@ final class StaticFiles {
         Map<String, String> headers = new LinkedHashMap<>(more);
         headers.put("etag", tag);
         headers.put("cache-control", "no-cache");
+        WebResponse full = new WebResponse(200, type, bytes, headers);
         return new Route("GET", path, Set.of(), Operation.DIAGNOSTIC, call -> {
-            boolean known = call.request()
-                    .header("if-none-match")
-                    .filter(tags -> tags.contains(tag))
-                    .isPresent();
-            return CompletableFuture.completedFuture(HttpReply.of(() -> known
-                    ? new WebResponse(304, "", ByteBuffer.allocate(0), headers)
-                    : new WebResponse(200, type, bytes, headers)));
+            WebResponse response = Preconditions.of(call.request()).read(full);
+            return CompletableFuture.completedFuture(HttpReply.of(() -> response));
         });
     }
 

@@ -115,6 +115,26 @@ final class OpenApiDocumentTest {
         });
     }
 
+    /** Generated clients use 32 bits for an integer without a format. */
+    @Test
+    void everyIntegerHasAFormatAndTimesAndGenerationsHave64Bits() {
+        assertFormats("", document);
+    }
+
+    private static void assertFormats(String name, JsonNode node) {
+        if (node.path("type").asText().equals("integer")) {
+            boolean wide = name.endsWith("Millis")
+                    || Set.of("generation", "current", "version").contains(name);
+            assertThat(node.path("format").asText()).as(name).isIn(wide ? Set.of("int64") : Set.of("int32", "int64"));
+        }
+        if (node.isArray()) {
+            node.forEach(element -> assertFormats(name, element));
+        }
+        node.properties()
+                .forEach(field ->
+                        assertFormats(node.has("in") ? node.path("name").asText() : field.getKey(), field.getValue()));
+    }
+
     private static void collect(JsonNode node, Set<String> references) {
         if (node.has("$ref")) {
             references.add(node.get("$ref").asText());

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagWarning;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds likely mistakes in a valid registration that need no ontology to be seen. */
+final class RegistrationWarnings {
+
+    /** Prefixes that are common in RDF and are not URI schemes. */
+    private static final List<String> PREFIXES =
+            List.of("rdf:", "rdfs:", "owl:", "xsd:", "schema:", "skos:", "foaf:", "dc:", "dcterms:");
+
+    private RegistrationWarnings() {}
+
+    /** Returns the warnings about the host and the lease, which only a full registration sets. */
+    static List<TagWarning> ofInstance(RegisterRequest request, Duration granted) {
+        if (request.mode() != RegisterMode.REPLACE) {
+            return List.of();
+        }
+        List<TagWarning> warnings = new ArrayList<>();
+        if (request.instance()
+                .host()
+                .address()
+                .filter(InetAddress::isAnyLocalAddress)
+                .isPresent()) {
+            warnings.add(new TagWarning(
+                    "host",
+                    request.instance().host() + " is an address to listen on, and callers cannot connect to it;"
+                            + " register an address at which they can reach the instance"));
+        }
+        request.lease()
+                .filter(requested -> requested.toMillis() != granted.toMillis())
+                .ifPresent(requested -> warnings.add(new TagWarning(
+                        "lease",
+                        "requested " + requested.toMillis() + " ms, but granted " + granted.toMillis() + " ms, the "
+                                + (requested.compareTo(granted) < 0 ? "shortest" : "longest")
+                                + " lease that the registry allows")));
+        return warnings;
+    }
+
+    /** Returns a warning if the tag seems to be written with prefixes, which only the command line expands. */
+    static Optional<TagWarning> ofTag(Tag tag) {
+        if (tag instanceof ServiceName name && looksLikeStatement(name.value())) {
+            return Optional.of(new TagWarning(
+                    tag.spelling(),
+                    "looks like a statement, but was registered as a plain name;"
+                            + " write a statement with full IRIs in angle brackets: <SUBJECT> <PREDICATE> <OBJECT>"));
+        }
+        if (tag instanceof Iri iri) {
+            for (String prefix : PREFIXES) {
+                if (iri.value().startsWith(prefix)) {
+                    return Optional.of(new TagWarning(
+                            tag.spelling(), "the prefix " + prefix + " was not expanded; write the full IRI"));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean looksLikeStatement(String name) {
+        return name.indexOf(' ') >= 0
+                && Arrays.stream(name.split(" ", -1))
+                                .filter(term -> term.contains(":"))
+                                .count()
+                        >= 2;
+    }
+}
