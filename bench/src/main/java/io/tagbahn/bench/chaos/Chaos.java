@@ -27,7 +27,8 @@ public final class Chaos {
             new LeaseScenario(),
             new ChurnScenario(),
             new EverywhereScenario(),
-            new UpgradeScenario());
+            new UpgradeScenario(),
+            new CrashesScenario());
 
     /** A quick run does not measure timing, so its scenarios can run concurrently. */
     private static final int QUICK_AT_ONCE = 3;
@@ -37,7 +38,7 @@ public final class Chaos {
     /**
      * Parameters of a chaos run.
      *
-     * @param scenarios names of the scenarios; empty for all
+     * @param scenarios names of the scenarios; empty for the default ones
      * @param nodes overrides each scenario's cluster size
      * @param trials overrides each scenario's number of trials
      * @param quick uses few trials and nodes, runs scenarios concurrently, and skips long ones unless they are named
@@ -91,7 +92,7 @@ public final class Chaos {
                 new AtomicInteger());
         List<Scenario> wanted = ALL.stream()
                 .filter(scenario -> plan.scenarios().isEmpty()
-                        ? !plan.quick() || scenario.isShort()
+                        ? scenario.runsByDefault() && (!plan.quick() || scenario.isShort())
                         : plan.scenarios().contains(scenario.name()))
                 .toList();
         List<Finding> all = Collections.synchronizedList(new ArrayList<>());

@@ -92,6 +92,12 @@ final class ProcessNode implements Watchable {
         awaitEnd();
     }
 
+    /** Kills all the nodes before it waits for any to exit. */
+    static void killTogether(List<ProcessNode> nodes) {
+        nodes.forEach(ProcessNode::abandon);
+        nodes.forEach(ProcessNode::awaitEnd);
+    }
+
     /** Shuts the node down gracefully and returns whether it exited with 0. */
     boolean stop() {
         up = false;

@@ -8,6 +8,11 @@ interface Scenario {
 
     String name();
 
+    /** Whether a run that names no scenarios includes this one. */
+    default boolean runsByDefault() {
+        return true;
+    }
+
     /** Whether a quick run includes this scenario by default. */
     default boolean isShort() {
         return true;

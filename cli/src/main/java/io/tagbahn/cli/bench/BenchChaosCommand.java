@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
-            "lease, churn, everywhere, upgrade (needs --from).",
+            "lease, churn, everywhere, upgrade (needs --from). Only if named: crashes.",
             "Exits with 1 if a scenario misses its target, and with 0 if all pass or are skipped.",
             "",
             "Examples:",
@@ -90,6 +90,12 @@ final class BenchChaosCommand implements Callable<Integer> {
             description = "Upgrade from this unpacked distribution in the upgrade scenario.")
     private @Nullable Path from;
 
+    @Option(
+            names = "--build",
+            paramLabel = "DIR",
+            description = "Run the nodes from this unpacked distribution. Default: this one.")
+    private @Nullable Path build;
+
     @Option(names = "--quick", description = "Run a few trials on three nodes, in about a minute.")
     private boolean quick;
 
@@ -114,13 +120,15 @@ final class BenchChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
+        NodeStarter starter =
+                build == null ? order -> NodeProcess.start(order, environment).started() : starter(build);
         Optional<NodeStarter> previous = previousBuild();
         Path outDir = out;
         Path folder = outDir == null ? Folders.temporary() : outDir;
         Chaos.Plan plan =
                 new Chaos.Plan(scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage));
         try {
-            List<Finding> findings = run(plan, previous);
+            List<Finding> findings = run(plan, starter, previous);
             if (environment.stop().isRaised()) {
                 environment.printStatus("interrupted before completion");
                 return ExitCode.UNAVAILABLE;
@@ -142,18 +150,13 @@ final class BenchChaosCommand implements Callable<Integer> {
     }
 
     /** Runs on a separate thread, so that a signal can interrupt the run and stop the processes it started. */
-    private List<Finding> run(Chaos.Plan plan, Optional<NodeStarter> previous) {
+    private List<Finding> run(Chaos.Plan plan, NodeStarter starter, Optional<NodeStarter> previous) {
         environment.stop().enableGracefulStop();
         CompletableFuture<List<Finding>> run = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
                     try {
-                        run.complete(Chaos.run(
-                                plan,
-                                order -> NodeProcess.start(order, environment).started(),
-                                previous,
-                                environment::printStatus,
-                                this::print));
+                        run.complete(Chaos.run(plan, starter, previous, environment::printStatus, this::print));
                     } catch (RuntimeException e) {
                         run.completeExceptionally(e);
                     }
@@ -180,9 +183,12 @@ final class BenchChaosCommand implements Callable<Integer> {
             }
             return Optional.empty();
         }
+        return Optional.of(starter(distribution));
+    }
+
+    private NodeStarter starter(Path distribution) {
         Path script = NodeProcess.script(distribution);
-        return Optional.of(
-                order -> NodeProcess.start(script, order, environment).started());
+        return order -> NodeProcess.start(script, order, environment).started();
     }
 
     private void check() {
