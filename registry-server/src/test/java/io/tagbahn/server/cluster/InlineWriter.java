@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,10 +17,17 @@ final class InlineWriter implements StoreWriter {
 
     private final Tick tick;
     private final Supplier<Now> clock;
+    private final Executor thread;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean held;
 
     InlineWriter(Tick tick, Supplier<Now> clock) {
+        this(tick, clock, Runnable::run);
+    }
+
+    /** @param thread decides when the next write runs; writes keep their order */
+    InlineWriter(Tick tick, Supplier<Now> clock, Executor thread) {
+        this.thread = thread;
         this.tick = tick;
         this.clock = clock;
     }
@@ -46,7 +54,7 @@ final class InlineWriter implements StoreWriter {
             }
         });
         if (!held) {
-            waiting.remove().run();
+            thread.execute(() -> waiting.remove().run());
         }
         return done;
     }

@@ -3,11 +3,8 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
-import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
@@ -15,13 +12,9 @@ import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.replica.PeerLookup;
-import io.tagbahn.server.cluster.replica.RemoteReplica;
-import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.StallDetector;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.edge.peer.WirePeer;
 import io.tagbahn.server.gossip.Roster;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.ProbeResult;
@@ -33,28 +26,14 @@ import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
-import io.tagbahn.server.protocol.ApplyResponse;
-import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.CompareResponse;
-import io.tagbahn.server.protocol.CopyPage;
-import io.tagbahn.server.protocol.EntryList;
-import io.tagbahn.server.protocol.LeaseTtlResponse;
-import io.tagbahn.server.protocol.LogPosition;
-import io.tagbahn.server.protocol.LoggedChanges;
-import io.tagbahn.server.protocol.LookupResponse;
-import io.tagbahn.server.protocol.RenewResponse;
-import io.tagbahn.server.protocol.ReplicaStatus;
-import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.WriteRequest;
-import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.sim.VirtualTime;
 import io.tagbahn.server.store.EntryListener;
-import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
@@ -63,6 +42,7 @@ import io.tagbahn.server.swim.MemberView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,13 +55,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.apache.thrift.TException;
-import org.apache.thrift.TSerializer;
-import org.apache.thrift.protocol.TCompactProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +66,7 @@ public final class SimulatedCluster {
 
     public static final long MILLI = 1_000_000;
     private static final long TICK_NANOS = 100 * MILLI;
-    private static final Duration CALL_TIMEOUT = Duration.ofMillis(200);
+    static final Duration CALL_TIMEOUT = Duration.ofMillis(200);
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
     final SplittableRandom random;
@@ -123,6 +97,20 @@ public final class SimulatedCluster {
 
     /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
+
+    /** The longest time that a write waits for the store's writer on nodes started later; 0 to write at once. */
+    long writerDelayNanosMax;
+
+    /** The nodes whose port refuses connections, because their process was killed. */
+    final Set<String> refused = new HashSet<>();
+
+    /** How far each node's wall clock is ahead. */
+    final Map<String, Duration> clockSkews = new HashMap<>();
+
+    /** The status overrides on each node's disk. */
+    final Map<String, List<OperatorStatus>> disks = new HashMap<>();
+
+    final Set<String> fullDisks = new HashSet<>();
 
     private final int replicas;
     private final LeaseTerms leases;
@@ -177,12 +165,12 @@ public final class SimulatedCluster {
             LocalStore replica = new LocalStore(
                     store,
                     tick -> {
-                        writer.add(new InlineWriter(tick, SimulatedCluster.this::now));
+                        writer.add(new InlineWriter(tick, this::now, this::whenWriterRuns));
                         return writer.get(0);
                     },
                     now(),
-                    List.of(),
-                    words -> CompletableFuture.completedFuture(null));
+                    disks.getOrDefault(id, List.of()),
+                    this::save);
             LongSupplier ticker = SimulatedCluster.this::nowNanos;
             InferenceEngine meaning = new InferenceEngine(
                     NodeConfig.defaults().ontologies(),
@@ -203,7 +191,8 @@ public final class SimulatedCluster {
                     Duration.ofSeconds(10),
                     Math.min(1 << 20, frameBytesMax / 2),
                     200);
-            PeerConnections<Link> links = new PeerConnections<>(member -> new Link(this, member.id()));
+            PeerConnections<SimulatedLink> links =
+                    new PeerConnections<>(member -> new SimulatedLink(SimulatedCluster.this, this, member.id()));
             Scheduler timer = this::schedule;
             SplittableRandom own = random.split();
             this.cluster = new Cluster(
@@ -236,7 +225,33 @@ public final class SimulatedCluster {
                             ticker));
         }
 
-        private Scheduler.Scheduled schedule(Duration delay, Runnable task) {
+        private Now now() {
+            Now real = SimulatedCluster.this.now();
+            return new Now(
+                    real.nanos(),
+                    real.epochMillis()
+                            + clockSkews.getOrDefault(id, Duration.ZERO).toMillis());
+        }
+
+        private CompletionStage<Void> save(List<OperatorStatus> overrides) {
+            if (fullDisks.contains(id)) {
+                return CompletableFuture.failedFuture(new RegistryFault("no space left on device"));
+            }
+            if (isRunning()) {
+                disks.put(id, overrides);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+
+        private void whenWriterRuns(Runnable write) {
+            if (writerDelayNanosMax == 0) {
+                write.run();
+            } else {
+                later(Duration.ofNanos(random.nextLong(writerDelayNanosMax)), write);
+            }
+        }
+
+        Scheduler.Scheduled schedule(Duration delay, Runnable task) {
             boolean[] cancelled = new boolean[1];
             later(delay, () -> {
                 if (!cancelled[0]) {
@@ -300,8 +315,8 @@ public final class SimulatedCluster {
             later(Duration.ofNanos(TICK_NANOS), this::tick);
         }
 
-        private void later(Duration delay, Runnable task) {
-            time.after(delay, () -> process.run(task));
+        void later(Duration delay, Runnable task) {
+            time.after(delay, () -> process.runTimer(task));
         }
 
         boolean isRunning() {
@@ -380,6 +395,7 @@ public final class SimulatedCluster {
             if (effect instanceof Effect.Joined) {
                 SimulatedNode node = new SimulatedNode(number, process);
                 nodes.put(node.id, node);
+                refused.remove(node.id);
                 node.start();
             }
         });
@@ -424,6 +440,12 @@ public final class SimulatedCluster {
         node.close();
     }
 
+    /** Like {@link #crash}, but its host then refuses connections, as after {@code kill -9}. */
+    void kill(String id) {
+        crash(id);
+        refused.add(id);
+    }
+
     /** Decommissions a node: it announces its leave and stops once the others have taken over. */
     void leave(String id) {
         SimulatedNode node = node(id);
@@ -446,186 +468,5 @@ public final class SimulatedCluster {
                 node.later(Duration.ofMillis(50), () -> leaveOnceTakenOver(node, endNanos));
             }
         });
-    }
-
-    /** Returns whether the copies fit into a message. Skips the computation if there is no limit. */
-    private boolean fits(Supplier<CopyPage> copies) {
-        if (frameBytesMax == Integer.MAX_VALUE) {
-            return true;
-        }
-        try {
-            return new TSerializer(new TCompactProtocol.Factory()).serialize(WirePeer.toWire(copies.get())).length
-                    <= frameBytesMax;
-        } catch (TException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /** The link from one node to another. */
-    final class Link implements RemoteReplica {
-        private final SimulatedNode from;
-        private final String to;
-        private final StallDetector silence = new StallDetector();
-
-        Link(SimulatedNode from, String to) {
-            this.from = from;
-            this.to = to;
-        }
-
-        private <T> CompletionStage<T> call(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
-            return callNode(deadlineNanos, node -> question.apply(node.cluster.self()));
-        }
-
-        <T> CompletionStage<T> callNode(long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
-            CompletableFuture<T> answer = new CompletableFuture<>();
-            StallDetector.Sent then = silence.sent(0);
-            from.later(Duration.ofNanos(Math.max(0, deadlineNanos - nowNanos())), () -> {
-                if (!answer.isDone()) {
-                    if (silence.timedOut(then, 0)) {
-                        hello(nowNanos() + CALL_TIMEOUT.toNanos());
-                    }
-                    answer.completeExceptionally(new OutcomeUnknown("no answer from " + to));
-                }
-            });
-            send(() -> reach(node -> question.apply(node)
-                    .whenComplete((value, error) -> send(() -> from.process.run(() -> {
-                        if (answer.isDone()) {
-                            return;
-                        }
-                        silence.responded();
-                        if (error == null) {
-                            answer.complete(value);
-                        } else {
-                            answer.completeExceptionally(error);
-                        }
-                    })))));
-            return answer;
-        }
-
-        private CompletionStage<CopyPage> fitting(CompletionStage<CopyPage> answer) {
-            return answer.thenApply(copies -> {
-                if (!fits(() -> copies)) {
-                    throw new RegistryFault("the answer is too long");
-                }
-                return copies;
-            });
-        }
-
-        private void reach(Consumer<SimulatedNode> work) {
-            SimulatedNode node = nodes.get(to);
-            if (node != null
-                    && members.network()
-                            .passes(
-                                    from.process.node().gossip(),
-                                    node.process.node().gossip())) {
-                node.process.run(() -> work.accept(node));
-            }
-        }
-
-        private void send(Runnable message) {
-            if (random.nextDouble() >= loss) {
-                at(Duration.ofNanos(random.nextLong(delayNanosMax)), message);
-            }
-        }
-
-        @Override
-        public String id() {
-            return to;
-        }
-
-        @Override
-        public boolean isStalled() {
-            return silence.isConfirmed();
-        }
-
-        @Override
-        public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
-            return call(deadlineNanos, node -> node.hello(deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.applyAsPrimary(decision, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
-            if (!fits(() -> new CopyPage(
-                    from.cluster.self().hello(0).toCompletableFuture().join(), changes, Optional.empty()))) {
-                return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
-            }
-            if (random.nextDouble() < echoes) {
-                // A duplicate, as from a connection presumed lost or from a caller's retry.
-                at(
-                        Duration.ofNanos(random.nextLong(echoAfterMax.toNanos())),
-                        () -> reach(node -> node.cluster.self().apply(changes, nowNanos() + CALL_TIMEOUT.toNanos())));
-            }
-            CompletableFuture<ApplyResponse> applied = new CompletableFuture<>();
-            at(
-                    lateAt.getOrDefault(to, Duration.ZERO),
-                    () -> from.process.run(() -> call(deadlineNanos, node -> node.apply(changes, deadlineNanos))
-                            .whenComplete((value, error) -> {
-                                if (error == null) {
-                                    applied.complete(value);
-                                } else {
-                                    applied.completeExceptionally(error);
-                                }
-                            })));
-            return applied;
-        }
-
-        @Override
-        public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.renew(leases, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.leases(leases, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.lookup(entries, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<EntryList> entries(
-                String prefix, Optional<String> after, int limit, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.entries(prefix, after, limit, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<CopyPage> registrations(
-                ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
-            return fitting(call(deadlineNanos, node -> node.registrations(place, among, limit, deadlineNanos)));
-        }
-
-        @Override
-        public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
-            firstPages += place.equals(ScanCursor.START) ? 1 : 0;
-            return call(deadlineNanos, node -> fitting(node.copies(asker, place, deadlineNanos)));
-        }
-
-        @Override
-        public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
-            return call(deadlineNanos, node -> fitting(node.copiesOf(asker, ids, deadlineNanos)));
-        }
-
-        @Override
-        public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.compare(asker, rank, buckets, deadlineNanos));
-        }
-
-        @Override
-        public CompletionStage<LoggedChanges> changes(
-                ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
-            return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
-        }
-
-        @Override
-        public void close() {
-            // Nothing to close.
-        }
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The roles of a simulated node's features, reached over the same lossy link as its replica. */
-record SimulatedFeatureLink(SimulatedCluster.Link link) implements InferencePeer, OntologyPeer, HealthPeer {
+record SimulatedFeatureLink(SimulatedLink link) implements InferencePeer, OntologyPeer, HealthPeer {
 
     @Override
     public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {

@@ -156,6 +156,15 @@ public final class SimProcess {
         }
     }
 
+    /** Like {@link #run}, for work of the process itself, which no full backlog drops. */
+    public void runTimer(Runnable work) {
+        if (running && paused) {
+            backlog.add(work);
+        } else {
+            run(work);
+        }
+    }
+
     private void tick() {
         if (running && !paused && machine.nextTickNanos() - clock() <= 0) {
             carryOut(machine.tick(clock()));

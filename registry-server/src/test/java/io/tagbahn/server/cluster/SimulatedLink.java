@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.replica.RemoteReplica;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.StallDetector;
+import io.tagbahn.server.edge.peer.WirePeer;
+import io.tagbahn.server.protocol.ApplyResponse;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.protocol.WriteResponse;
+import io.tagbahn.server.store.InstanceView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.thrift.TException;
+import org.apache.thrift.TSerializer;
+import org.apache.thrift.protocol.TCompactProtocol;
+
+/** The simulated connection from one node to another: it delays, loses and duplicates messages. */
+final class SimulatedLink implements RemoteReplica {
+    private final SimulatedCluster cluster;
+    private final SimulatedNode from;
+    private final String to;
+    private final StallDetector silence = new StallDetector();
+
+    SimulatedLink(SimulatedCluster cluster, SimulatedNode from, String to) {
+        this.cluster = cluster;
+        this.from = from;
+        this.to = to;
+    }
+
+    private <T> CompletionStage<T> call(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
+        return callNode(deadlineNanos, node -> question.apply(node.cluster.self()));
+    }
+
+    <T> CompletionStage<T> callNode(long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        StallDetector.Sent then = silence.sent(0);
+        from.later(Duration.ofNanos(Math.max(0, deadlineNanos - cluster.nowNanos())), () -> {
+            if (!answer.isDone()) {
+                if (silence.timedOut(then, 0)) {
+                    hello(cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
+                }
+                answer.completeExceptionally(new OutcomeUnknown("no answer from " + to));
+            }
+        });
+        if (cluster.refused.contains(to)) {
+            send(() -> from.process.run(
+                    () -> answer.completeExceptionally(new Unreachable("connection refused by " + to))));
+            return answer;
+        }
+        send(() -> reach(node -> question.apply(node)
+                .whenComplete((value, error) -> send(() -> from.process.run(() -> {
+                    if (answer.isDone()) {
+                        return;
+                    }
+                    silence.responded();
+                    if (error == null) {
+                        answer.complete(value);
+                    } else {
+                        answer.completeExceptionally(error);
+                    }
+                })))));
+        return answer;
+    }
+
+    private CompletionStage<CopyPage> fitting(CompletionStage<CopyPage> answer) {
+        return answer.thenApply(copies -> {
+            if (!fits(() -> copies)) {
+                throw new RegistryFault("the answer is too long");
+            }
+            return copies;
+        });
+    }
+
+    private void reach(Consumer<SimulatedNode> work) {
+        SimulatedNode node = cluster.nodes.get(to);
+        if (node != null
+                && cluster.members
+                        .network()
+                        .passes(
+                                from.process.node().gossip(),
+                                node.process.node().gossip())) {
+            node.process.run(() -> work.accept(node));
+        }
+    }
+
+    private void send(Runnable message) {
+        if (cluster.random.nextDouble() >= cluster.loss) {
+            cluster.at(Duration.ofNanos(cluster.random.nextLong(cluster.delayNanosMax)), message);
+        }
+    }
+
+    @Override
+    public String id() {
+        return to;
+    }
+
+    @Override
+    public boolean isStalled() {
+        return silence.isConfirmed();
+    }
+
+    @Override
+    public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
+        return call(deadlineNanos, node -> node.hello(deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest decision, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.applyAsPrimary(decision, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
+        if (!fits(() ->
+                new CopyPage(from.cluster.self().hello(0).toCompletableFuture().join(), changes, Optional.empty()))) {
+            return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
+        }
+        if (cluster.random.nextDouble() < cluster.echoes) {
+            // A duplicate, as from a connection presumed lost or from a caller's retry.
+            cluster.at(
+                    Duration.ofNanos(cluster.random.nextLong(cluster.echoAfterMax.toNanos())),
+                    () -> reach(node -> node.cluster
+                            .self()
+                            .apply(changes, cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos())));
+        }
+        CompletableFuture<ApplyResponse> applied = new CompletableFuture<>();
+        cluster.at(
+                cluster.lateAt.getOrDefault(to, Duration.ZERO),
+                () -> from.process.run(() -> call(deadlineNanos, node -> node.apply(changes, deadlineNanos))
+                        .whenComplete((value, error) -> {
+                            if (error == null) {
+                                applied.complete(value);
+                            } else {
+                                applied.completeExceptionally(error);
+                            }
+                        })));
+        return applied;
+    }
+
+    @Override
+    public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.renew(leases, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.leases(leases, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.lookup(entries, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.entries(prefix, after, limit, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
+        return fitting(call(deadlineNanos, node -> node.registrations(place, among, limit, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
+        cluster.firstPages += place.equals(ScanCursor.START) ? 1 : 0;
+        return call(deadlineNanos, node -> fitting(node.copies(asker, place, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+        return call(deadlineNanos, node -> fitting(node.copiesOf(asker, ids, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.compare(asker, rank, buckets, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<LoggedChanges> changes(
+            ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
+    }
+
+    @Override
+    public void close() {
+        // Nothing to close.
+    }
+
+    /** Returns whether the copies fit into a message. Skips the computation if there is no limit. */
+    private boolean fits(Supplier<CopyPage> copies) {
+        if (cluster.frameBytesMax == Integer.MAX_VALUE) {
+            return true;
+        }
+        try {
+            return new TSerializer(new TCompactProtocol.Factory()).serialize(WirePeer.toWire(copies.get())).length
+                    <= cluster.frameBytesMax;
+        } catch (TException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
