@@ -150,7 +150,7 @@ struct HealthCheck {
   2: optional string portName
   /** HTTP only: path and query, starting with '/', at most 2048 ASCII characters. Default '/'. */
   3: optional string path
-  /** HTTP only: value of the Host header. Default: the instance's address. */
+  /** HTTP only: value of the Host header, and the TLS server name. Default: the instance's address. */
   4: optional string hostHeader
   /** gRPC only: the service to check. Default: the whole server. */
   5: optional string grpcService
@@ -164,6 +164,8 @@ struct HealthCheck {
   9: optional i32 down
   /** Connect with TLS, without verifying the certificate. Default false. */
   10: optional bool tls
+  /** Lookups omit a new instance until its check has passed once. Default false. */
+  11: optional bool hiddenUntilPass
 }
 
 /** One running copy of a service. */

@@ -78,8 +78,8 @@ function told(found) {
     ['Status', [pill(found.status), found.operatorStatus
       ? h('span', null, ` operator override is ${found.operatorStatus.toLowerCase().replaceAll('_', ' ')}`, found.operatorReason ? [': ', said(found.operatorReason)] : null,
         `; the instance reports ${found.ownStatus.toLowerCase().replaceAll('_', ' ')}`)
-      : found.health === 'FAILING' ? ' because its health check is failing' : ' reported by the instance']],
-    ['Health', found.health ? [pill(found.health), ' ', said(found.healthReason ?? '')] : ['not checked']],
+      : found.status !== found.ownStatus ? ' because its health check does not pass' : ' reported by the instance']],
+    ['Health', found.health ? [pill(found.health), ' ', said(found.healthReason ?? '')] : [said(found.healthReason ?? 'not checked')]],
     ['Address', [said(found.host.includes(':') ? `[${found.host}]:${found.port}` : found.host + ':' + found.port, 'code')]],
     ['Lease', [h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'lease remaining'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
     ['Locality', [said(place || 'not set')]],

@@ -109,7 +109,7 @@ function instances(service, filter, prefix, signal) {
 /** @param {Registration} each */
 function state(each) {
   return [pill(each.status), each.operatorStatus ? h('small', null, ' operator override', each.operatorReason ? [': ', said(each.operatorReason)] : null) : null,
-    each.health === 'FAILING' ? h('small', null, ' health check failing: ', said(each.healthReason ?? '')) : null];
+    each.healthReason ? h('small', null, each.health ? ' health check failing: ' : ' ', said(each.healthReason)) : null];
 }
 
 /**

@@ -15,9 +15,17 @@ import java.time.Duration;
  * @param timeout time after which a check fails, 10 ms to 60 s and at most the interval
  * @param up consecutive successes that make a failing instance healthy again, 1 to 100
  * @param down consecutive failures that make an instance unhealthy, 1 to 100
+ * @param hiddenUntilPass whether lookups omit a new instance until its check has passed once
  */
 public record HealthCheck(
-        HealthProbe probe, String portName, boolean tls, Duration interval, Duration timeout, int up, int down) {
+        HealthProbe probe,
+        String portName,
+        boolean tls,
+        Duration interval,
+        Duration timeout,
+        int up,
+        int down,
+        boolean hiddenUntilPass) {
 
     public static final Duration INTERVAL_MIN = Duration.ofMillis(500);
     public static final Duration INTERVAL_MAX = Duration.ofHours(1);
@@ -41,6 +49,12 @@ public record HealthCheck(
         checkTimes("down", down);
     }
 
+    /** Creates a check that lets lookups return a new instance at once. */
+    public HealthCheck(
+            HealthProbe probe, String portName, boolean tls, Duration interval, Duration timeout, int up, int down) {
+        this(probe, portName, tls, interval, timeout, up, down, false);
+    }
+
     /** Returns a check of the main port with the defaults: every 10 s, a 2 s timeout, 2 successes, 3 failures. */
     public static HealthCheck of(HealthProbe probe) {
         return new HealthCheck(probe, "", false, INTERVAL_DEFAULT, TIMEOUT_DEFAULT, UP_DEFAULT, DOWN_DEFAULT);
@@ -48,30 +62,38 @@ public record HealthCheck(
 
     /** Returns a copy that checks the given named port. */
     public HealthCheck withPortName(String newPortName) {
-        return new HealthCheck(probe, newPortName, tls, interval, timeout, up, down);
+        return new HealthCheck(probe, newPortName, tls, interval, timeout, up, down, hiddenUntilPass);
     }
 
     /** Returns a copy that connects with TLS. */
     public HealthCheck withTls() {
-        return new HealthCheck(probe, portName, true, interval, timeout, up, down);
+        return new HealthCheck(probe, portName, true, interval, timeout, up, down, hiddenUntilPass);
     }
 
     /** Returns a copy with the given interval. A longer timeout is shortened to the interval. */
     public HealthCheck every(Duration newInterval) {
         Duration newTimeout = timeout.compareTo(newInterval) > 0 ? newInterval : timeout;
-        return new HealthCheck(probe, portName, tls, newInterval, newTimeout, up, down);
+        return new HealthCheck(probe, portName, tls, newInterval, newTimeout, up, down, hiddenUntilPass);
     }
 
     public HealthCheck withTimeout(Duration newTimeout) {
-        return new HealthCheck(probe, portName, tls, interval, newTimeout, up, down);
+        return new HealthCheck(probe, portName, tls, interval, newTimeout, up, down, hiddenUntilPass);
     }
 
     /** Returns a copy with the given success and failure thresholds. */
     public HealthCheck withTimes(int newUp, int newDown) {
-        return new HealthCheck(probe, portName, tls, interval, timeout, newUp, newDown);
+        return new HealthCheck(probe, portName, tls, interval, timeout, newUp, newDown, hiddenUntilPass);
     }
 
-    /** Returns the canonical text of all fields, which is identical on every node. */
+    /** Returns a copy that keeps a new instance out of lookups until the check has passed once. */
+    public HealthCheck withHiddenUntilPass() {
+        return new HealthCheck(probe, portName, tls, interval, timeout, up, down, true);
+    }
+
+    /**
+     * Returns a canonical text that is identical on every node. It omits {@code hiddenUntilPass}, which affects only
+     * the start of a registration and is unknown to older nodes.
+     */
     public String text() {
         return probe.text() + (tls ? " tls" : "") + " port=" + portName + " interval=" + interval.toMillis()
                 + " timeout=" + timeout.toMillis() + " up=" + up + " down=" + down;

@@ -138,7 +138,9 @@ public record Instance(
      * other.
      */
     public boolean isCheckedAs(Instance other) {
-        return check.equals(other.check) && host.equals(other.host) && checkedPort() == other.checkedPort();
+        boolean sameCheck =
+                check.equals(other.check) || check.map(HealthCheck::text).equals(other.check.map(HealthCheck::text));
+        return sameCheck && host.equals(other.host) && checkedPort() == other.checkedPort();
     }
 
     private static void checkPort(String field, int port) {

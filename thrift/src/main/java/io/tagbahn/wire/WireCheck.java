@@ -28,7 +28,8 @@ final class WireCheck {
                     interval,
                     wire.isSetTimeoutMillis() ? Duration.ofMillis(wire.getTimeoutMillis()) : usual,
                     wire.isSetUp() ? wire.getUp() : HealthCheck.UP_DEFAULT,
-                    wire.isSetDown() ? wire.getDown() : HealthCheck.DOWN_DEFAULT);
+                    wire.isSetDown() ? wire.getDown() : HealthCheck.DOWN_DEFAULT,
+                    wire.isHiddenUntilPass());
         } catch (InvalidArgument e) {
             throw e.within("check");
         }
@@ -58,6 +59,9 @@ final class WireCheck {
                 .setDown(check.down());
         if (check.tls()) {
             wire.setTls(true);
+        }
+        if (check.hiddenUntilPass()) {
+            wire.setHiddenUntilPass(true);
         }
         if (!check.portName().isEmpty()) {
             wire.setPortName(check.portName());

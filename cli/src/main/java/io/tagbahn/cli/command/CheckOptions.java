@@ -39,6 +39,15 @@ final class CheckOptions {
     private boolean tls;
 
     @Option(
+            names = "--check-host",
+            paramLabel = "HOST",
+            description = "Send this Host header and TLS server name with an http probe. Default: --address.")
+    private String host = "";
+
+    @Option(names = "--hidden-until-pass", description = "Keep the instance out of lookups until a probe passes.")
+    private boolean hiddenUntilPass;
+
+    @Option(
             names = "--check-interval",
             paramLabel = "DURATION",
             description = "Probe at this interval, 500ms to 1h. Default: 10s.")
@@ -66,14 +75,29 @@ final class CheckOptions {
     Instance apply(Instance instance) {
         Instance withPorts = ports.isEmpty() ? instance : instance.withNamedPorts(namedPorts());
         if (check == null) {
+            if (hiddenUntilPass || !host.isEmpty()) {
+                throw new InvalidArgument(hiddenUntilPass ? "--hidden-until-pass" : "--check-host", "requires --check");
+            }
             return withPorts;
         }
-        HealthCheck wanted = HealthCheck.of(HealthProbe.parse(check))
+        HealthCheck wanted = HealthCheck.of(probe(check))
                 .withPortName(portName)
                 .every(interval)
                 .withTimes(up, down);
         HealthCheck timed = timeout == null ? wanted : wanted.withTimeout(timeout);
-        return withPorts.withCheck(tls ? timed.withTls() : timed);
+        HealthCheck secured = tls ? timed.withTls() : timed;
+        return withPorts.withCheck(hiddenUntilPass ? secured.withHiddenUntilPass() : secured);
+    }
+
+    private HealthProbe probe(String text) {
+        HealthProbe probe = HealthProbe.parse(text);
+        if (host.isEmpty()) {
+            return probe;
+        }
+        if (probe instanceof HealthProbe.Http http) {
+            return new HealthProbe.Http(http.path(), host);
+        }
+        throw new InvalidArgument("--check-host", "requires --check http=/PATH, got '" + text + "'");
     }
 
     private Map<String, Integer> namedPorts() {

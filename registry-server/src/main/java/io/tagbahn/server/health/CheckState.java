@@ -28,9 +28,12 @@ final class CheckState {
 
     int passedInRow;
     int failedInRow;
+    int skippedInRow;
+    /** Whether the instance is hidden until its first pass, and that is still to come. */
+    boolean awaitsFirstPass;
     /** Start of the current run of failures. Unchanged when the instance is marked as failing. */
     long firstFailedNanos;
-    /** Whether the last conclusive probe passed, and when. */
+    /** Whether the last conclusive probe got a response of any kind, and when. */
     boolean reached;
 
     long reachedNanos;
@@ -49,6 +52,7 @@ final class CheckState {
     CheckState(Instance instance, HealthVerdict verdict) {
         this.instance = instance;
         this.verdict = verdict;
+        this.awaitsFirstPass = verdict.awaitsFirstProbe();
     }
 
     HealthCheck check() {
@@ -66,6 +70,7 @@ final class CheckState {
 
     void passed() {
         heldByGuard = false;
+        skippedInRow = 0;
         failedInRow = 0;
         passedInRow = Math.min(passedInRow + 1, HealthCheck.TIMES_MAX);
         confirming = 0; // a pending confirmation is now stale
@@ -73,7 +78,7 @@ final class CheckState {
 
     void failed(String why, long nowNanos) {
         passedInRow = 0;
-        reached = false;
+        skippedInRow = 0;
         if (failedInRow == 0 && !isFailing()) {
             firstFailedNanos = nowNanos;
         }
@@ -89,6 +94,7 @@ final class CheckState {
             confirming = 0;
             heldByGuard = false;
         }
+        awaitsFirstPass &= newVerdict.failing();
         declared &= newVerdict.failing();
         verdict = newVerdict;
     }

@@ -23,10 +23,12 @@ import java.util.random.RandomGenerator;
  * Schedules the health checks of one node and turns probe results into verdicts.
  *
  * <p>An instance that reaches its failure threshold is marked as failing only after another home confirms the failure.
- * If no other home can, this node decides alone after a full interval of failures, unless so many instances started
- * failing at once that the fault may be local ({@link MassFailureGuard}). During such a mass failure, all other homes
- * are asked to confirm. Recovery needs no confirmation. A failing verdict is also cleared if this node is not allowed
- * to probe the instance, because no other node would clear it.
+ * If no other home can, this node decides alone: at once if the instance responded, since that proves the network, and
+ * otherwise after a full interval of failures, unless so many instances became unreachable at once that the fault may
+ * be local ({@link MassFailureGuard}). Recovery needs no confirmation. A failing verdict is also cleared if this node
+ * is not allowed to probe the instance, because no other node would clear it.
+ *
+ * <p>The verdict's reason follows the probes, also while the instance stays in service.
  *
  * <p>Instances that are not known to respond quickly get at most half of the concurrent probes, so that unresponsive
  * instances cannot starve the others.
@@ -38,6 +40,8 @@ public final class HealthChecks {
 
     /** A probe that takes at least this long is slow, regardless of its result. */
     private static final Duration SLOW = Duration.ofSeconds(1);
+
+    private static final String OVER_LIMIT = HealthVerdict.notChecked("the node has reached health.instances");
 
     private final HealthLimits limits;
     private final RandomGenerator random;
@@ -81,7 +85,7 @@ public final class HealthChecks {
      * Replaces the set of instances that this node checks. If there are too many, those already being checked keep
      * their slots.
      *
-     * @return effects that clear the failing verdicts of instances without a slot, at most as many as the in-flight
+     * @return effects that mark the instances without a slot as not checked, at most as many as the in-flight
      *     limit; if there are any, call again for the rest
      */
     public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
@@ -102,21 +106,24 @@ public final class HealthChecks {
             Instance instance = subject.instance();
             if (kept.contains(instance.id()) || all.size() < limits.instancesMax()) {
                 CheckState known = all.get(instance.id());
-                if (known != null && known.instance.isCheckedAs(instance)) {
+                HealthVerdict verdict = subject.verdict();
+                if (known != null
+                        && known.instance.isCheckedAs(instance)
+                        && !(verdict.awaitsFirstProbe() && verdict.supersedes(known.verdict))) {
                     known.instance = instance;
-                    if (subject.verdict().supersedes(known.verdict)) {
-                        known.adopt(subject.verdict());
+                    if (verdict.supersedes(known.verdict)) {
+                        known.adopt(verdict);
                     }
                 } else {
-                    CheckState state = new CheckState(instance, subject.verdict());
+                    CheckState state = new CheckState(instance, verdict);
                     all.put(instance.id(), state);
                     long interval = state.check().interval().toNanos();
-                    schedule(state, nowNanos + random.nextLong(interval));
+                    schedule(state, state.awaitsFirstPass ? nowNanos : nowNanos + random.nextLong(interval));
                 }
             } else {
                 unchecked++;
-                if (subject.verdict().failing() && effects.size() < limits.inFlightMax()) {
-                    effects.add(new HealthEffect.Declare(instance, false, ""));
+                if (effects.size() < limits.inFlightMax()) {
+                    effects.addAll(notChecked(instance, subject.verdict(), OVER_LIMIT));
                 }
             }
         }
@@ -190,30 +197,66 @@ public final class HealthChecks {
             state.overdue = false;
             schedule(state, nowNanos);
         }
-        return switch (result.outcome()) {
-            case UNKNOWN -> {
-                unknown++;
-                yield result.barred() ? cleared(state) : List.of();
-            }
-            case PASSED -> {
-                passed++;
-                state.reachedAt(nowNanos);
-                guard.passed(nowNanos);
-                yield cleared(state);
-            }
-            case FAILED -> {
-                failed++;
-                state.failed(result.reason(), nowNanos);
-                yield requestConfirmation(state, nowNanos);
-            }
+        return switch (result.kind()) {
+            case PASSED -> onPassed(state, nowNanos);
+            case FAILED, UNREACHABLE -> onFailed(state, result, nowNanos);
+            case UNKNOWN, NOT_ALLOWED -> onSkipped(state, result);
         };
     }
 
-    private static List<HealthEffect> cleared(CheckState state) {
+    private List<HealthEffect> onPassed(CheckState state, long nowNanos) {
+        passed++;
+        state.reachedAt(nowNanos);
+        guard.responded(nowNanos);
         state.passed();
-        return state.isFailing() && state.passedInRow >= state.check().up()
+        if (!state.isFailing()) {
+            return explained(state.instance, state.verdict, "");
+        }
+        return state.awaitsFirstPass || state.passedInRow >= state.check().up()
                 ? List.of(new HealthEffect.Declare(state.instance, false, ""))
                 : List.of();
+    }
+
+    private List<HealthEffect> onFailed(CheckState state, ProbeResult result, long nowNanos) {
+        failed++;
+        state.failed(result.reason(), nowNanos);
+        if (result.kind() == ProbeResult.Kind.FAILED) {
+            state.reachedAt(nowNanos);
+            guard.responded(nowNanos);
+        } else {
+            state.reached = false;
+        }
+        List<HealthEffect> effects = new ArrayList<>(explained(state.instance, state.verdict, result.reason()));
+        effects.addAll(requestConfirmation(state, nowNanos));
+        return effects;
+    }
+
+    private List<HealthEffect> onSkipped(CheckState state, ProbeResult result) {
+        unknown++;
+        String reason = HealthVerdict.notChecked(result.reason());
+        if (result.kind() == ProbeResult.Kind.NOT_ALLOWED) {
+            state.passed();
+            return notChecked(state.instance, state.verdict, reason);
+        }
+        // A single skipped probe is not worth a write, least of all on an overloaded node.
+        state.skippedInRow = Math.min(state.skippedInRow + 1, HealthCheck.TIMES_MAX);
+        boolean keepsFailure = state.isFailing() && !state.verdict.awaitsFirstProbe();
+        return keepsFailure || state.skippedInRow < state.check().down()
+                ? List.of()
+                : explained(state.instance, state.verdict, reason);
+    }
+
+    /** Leaves an instance to its heartbeats, unless it asked to be hidden until a probe passes. */
+    private static List<HealthEffect> notChecked(Instance instance, HealthVerdict verdict, String reason) {
+        return verdict.failing() && !verdict.awaitsFirstProbe()
+                ? List.of(new HealthEffect.Declare(instance, false, reason))
+                : explained(instance, verdict, reason);
+    }
+
+    private static List<HealthEffect> explained(Instance instance, HealthVerdict verdict, String reason) {
+        return verdict.reason().equals(reason)
+                ? List.of()
+                : List.of(new HealthEffect.Explain(instance, verdict, reason));
     }
 
     private List<HealthEffect> requestConfirmation(CheckState state, long nowNanos) {
@@ -223,8 +266,9 @@ public final class HealthChecks {
         }
         confirmations++;
         state.confirming = ++sequence;
-        return List.of(new HealthEffect.Confirm(
-                state.instance, state.confirming, guard.isMassFailure(all.values(), nowNanos)));
+        // A firewall can refuse the connections of several nodes, and the guard does not count refusals.
+        boolean everyone = state.reached || guard.isMassFailure(all.values(), nowNanos);
+        return List.of(new HealthEffect.Confirm(state.instance, state.confirming, everyone));
     }
 
     /** Handles the probe results of other homes. Homes that did not respond are omitted. */
@@ -239,7 +283,7 @@ public final class HealthChecks {
             heldByOthers++;
             return List.of();
         }
-        if (!outcomes.contains(CheckResponse.Outcome.FAILED)) {
+        if (!state.reached && !outcomes.contains(CheckResponse.Outcome.FAILED)) {
             if (guard.protects(state, all.values(), nowNanos)) {
                 heldByGuard++;
                 state.heldByGuard = true;
@@ -270,6 +314,14 @@ public final class HealthChecks {
             if (verdict.failing()) {
                 state.declaredAt(nowNanos);
             }
+        }
+    }
+
+    /** Records that the reason of a verdict was stored. */
+    public void onExplained(HealthEffect.Explain explain, HealthVerdict verdict) {
+        CheckState state = all.get(explain.instance().id());
+        if (state != null && state.verdict.equals(explain.verdict())) {
+            state.adopt(verdict);
         }
     }
 

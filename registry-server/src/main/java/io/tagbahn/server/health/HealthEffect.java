@@ -2,6 +2,7 @@
 package io.tagbahn.server.health;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.server.protocol.HealthVerdict;
 
 /** An action that {@link HealthChecks} asks its driver to perform. */
 public sealed interface HealthEffect {
@@ -20,4 +21,10 @@ public sealed interface HealthEffect {
 
     /** Store and replicate a new verdict, then call {@link HealthChecks#onDeclared}. */
     record Declare(Instance instance, boolean failing, String reason) implements HealthEffect {}
+
+    /**
+     * Replace the reason of a verdict if it is still current, then call {@link HealthChecks#onExplained}. The instance
+     * neither enters nor leaves service.
+     */
+    record Explain(Instance instance, HealthVerdict verdict, String reason) implements HealthEffect {}
 }

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Collection;
 
 /**
- * Detects a mass failure: so many instances started failing at about the same time that the fault is probably local.
- * The condition is that, since some point in time, at least {@value #LEAST} instances started failing and no more than
- * that number passed a probe.
+ * Detects a mass failure: so many instances became unreachable at about the same time that the fault is probably local.
+ * The condition is that, since some point in time, at least {@value #LEAST} instances became unreachable and no more than
+ * that number responded. An error response or a refused connection counts as a response.
  *
- * <p>Instances that passed before that point, or were never probed, say nothing about the current state of this node's
+ * <p>Instances that responded before that point, or were never probed, say nothing about the current state of this node's
  * network.
  */
 final class MassFailureGuard {
@@ -17,7 +17,7 @@ final class MassFailureGuard {
     static final int LEAST = 5;
 
     /**
-     * How long a mass failure protects an instance while other probes pass, and how long an instance that was marked as
+     * How long a mass failure protects an instance while others respond, and how long an instance that was marked as
      * failing still counts towards it. Without this bound, a single node would serve dead instances forever.
      */
     static final Duration WINDOW = Duration.ofMinutes(1);
@@ -28,21 +28,21 @@ final class MassFailureGuard {
     private boolean known;
     private boolean massFailure;
     private long evaluatedNanos;
-    private boolean anyPassed;
-    private long passedNanos;
+    private boolean anyResponded;
+    private long respondedNanos;
 
-    /** Records that a probe of any instance passed. */
-    void passed(long nowNanos) {
-        anyPassed = true;
-        passedNanos = nowNanos;
+    /** Records that any instance responded. */
+    void responded(long nowNanos) {
+        anyResponded = true;
+        respondedNanos = nowNanos;
     }
 
     /**
-     * Returns whether a mass failure protects an instance. Protection ends once any probe passes a full window after
+     * Returns whether a mass failure protects an instance. Protection ends once any instance responds a full window after
      * the instance started failing.
      */
     boolean protects(CheckState state, Collection<CheckState> all, long nowNanos) {
-        boolean outlasted = anyPassed && passedNanos - state.firstFailedNanos >= WINDOW.toNanos();
+        boolean outlasted = anyResponded && respondedNanos - state.firstFailedNanos >= WINDOW.toNanos();
         return !outlasted && isMassFailure(all, nowNanos);
     }
 
@@ -61,18 +61,19 @@ final class MassFailureGuard {
                 .mapToLong(state -> nowNanos - state.firstFailedNanos)
                 .sorted()
                 .toArray();
-        long[] passedAgoNanos = all.stream()
-                .filter(state -> state.reached && !state.isFailing())
+        long[] respondedAgoNanos = all.stream()
+                .filter(state -> state.reached)
                 .mapToLong(state -> nowNanos - state.reachedNanos)
                 .sorted()
                 .toArray();
-        // Try each failure's start as the point in time, so that a few old failures do not make old passes count.
-        int healthy = 0;
+        // Try each failure's start as the point in time, so that a few old failures do not make old responses count.
+        int responding = 0;
         for (int failing = LEAST; failing <= failingForNanos.length; failing++) {
-            while (healthy < passedAgoNanos.length && passedAgoNanos[healthy] <= failingForNanos[failing - 1]) {
-                healthy++;
+            while (responding < respondedAgoNanos.length
+                    && respondedAgoNanos[responding] <= failingForNanos[failing - 1]) {
+                responding++;
             }
-            if (failing >= healthy) {
+            if (failing >= responding) {
                 return true;
             }
         }
@@ -80,6 +81,9 @@ final class MassFailureGuard {
     }
 
     private static boolean isRecentFailure(CheckState state, long nowNanos) {
+        if (state.reached) {
+            return false;
+        }
         return state.isFailing() ? state.sinceDeclaredNanos(nowNanos) < WINDOW.toNanos() : state.failedInRow > 0;
     }
 }

@@ -7,35 +7,52 @@ import io.tagbahn.server.protocol.CheckResponse;
  * The result of one probe.
  *
  * @param reason why the probe failed or could not be performed; at most {@value #REASON_CHARS_MAX} characters
- * @param barred whether this node is not allowed to probe the instance, which, unlike other obstacles, is permanent
  */
-public record ProbeResult(CheckResponse.Outcome outcome, String reason, boolean barred) {
+public record ProbeResult(Kind kind, String reason) {
 
     public static final int REASON_CHARS_MAX = 200;
 
-    public static final ProbeResult PASSED = new ProbeResult(CheckResponse.Outcome.PASSED, "", false);
+    public static final ProbeResult PASSED = new ProbeResult(Kind.PASSED, "");
+
+    /** What a probe shows about the instance and about this node's network. */
+    public enum Kind {
+        PASSED,
+        /** The probe failed after a response, a connection or a refusal, so the network works. */
+        FAILED,
+        /** The probe failed without any response, so the fault may be this node's. */
+        UNREACHABLE,
+        /** The probe could not be performed this time. */
+        UNKNOWN,
+        /** This node is never allowed to probe the instance. */
+        NOT_ALLOWED
+    }
 
     public ProbeResult {
-        if (barred && outcome != CheckResponse.Outcome.UNKNOWN) {
-            throw new IllegalArgumentException("a barred probe must have outcome UNKNOWN, got " + outcome);
-        }
         reason = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason;
     }
 
     public static ProbeResult failed(String reason) {
-        return new ProbeResult(CheckResponse.Outcome.FAILED, reason, false);
+        return new ProbeResult(Kind.FAILED, reason);
     }
 
-    /** The probe could not be performed, which says nothing about the instance's health. */
+    public static ProbeResult unreachable(String reason) {
+        return new ProbeResult(Kind.UNREACHABLE, reason);
+    }
+
     public static ProbeResult unknown(String reason) {
-        return new ProbeResult(CheckResponse.Outcome.UNKNOWN, reason, false);
+        return new ProbeResult(Kind.UNKNOWN, reason);
     }
 
-    /**
-     * This node is not allowed to probe the instance. If it is the responsible node, the instance relies on heartbeats
-     * alone.
-     */
     public static ProbeResult notAllowed(String reason) {
-        return new ProbeResult(CheckResponse.Outcome.UNKNOWN, reason, true);
+        return new ProbeResult(Kind.NOT_ALLOWED, reason);
+    }
+
+    /** Returns the outcome as it is reported to another node. */
+    public CheckResponse.Outcome outcome() {
+        return switch (kind) {
+            case PASSED -> CheckResponse.Outcome.PASSED;
+            case FAILED, UNREACHABLE -> CheckResponse.Outcome.FAILED;
+            case UNKNOWN, NOT_ALLOWED -> CheckResponse.Outcome.UNKNOWN;
+        };
     }
 }

@@ -10,9 +10,9 @@
  * without a check has the same hash as in builds without health checks.
  *
  * <p>A verdict has its own version and travels with records and postings. It is not persisted, because the next probe
- * restores it. A registration starts with a passing verdict versioned by its time, which overrides a failure of the
- * previous registration. The verdict is not part of the instance's own status, which re-registration would reset, and
- * it is not gossiped, which would add a second copy to keep consistent.
+ * restores it. A registration starts as not checked, versioned by its time, which overrides a failure of the previous
+ * registration. The verdict is not part of the instance's own status, which re-registration would reset, and it is not
+ * gossiped, which would add a second copy to keep consistent.
  */
 @NullMarked
 package io.tagbahn.server.health;

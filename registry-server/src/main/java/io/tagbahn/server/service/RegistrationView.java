@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * @param remaining the remaining lease time when the record was read
  * @param operatorStatus the status override, if any
  * @param operatorReason the reason given for the override, if any
- * @param failing why the health check fails; empty if it passes or there is no check
+ * @param health the verdict of the health check, if the instance has one
  */
 public record RegistrationView(
         Instance instance,
@@ -29,7 +29,7 @@ public record RegistrationView(
         Duration remaining,
         Optional<InstanceStatus> operatorStatus,
         Optional<String> operatorReason,
-        Optional<String> failing) {
+        HealthVerdict health) {
 
     public RegistrationView {
         tags = List.copyOf(tags);
@@ -51,20 +51,25 @@ public record RegistrationView(
                 overridden
                         ? Optional.of(record.override().reason()).filter(reason -> !reason.isEmpty())
                         : Optional.empty(),
-                Optional.of(record.verdict()).filter(HealthVerdict::failing).map(HealthVerdict::reason));
+                record.verdict());
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
     public RegistrationView withTags(List<String> equal) {
         return new RegistrationView(
-                instance, equal, generation, lease, remaining, operatorStatus, operatorReason, failing);
+                instance, equal, generation, lease, remaining, operatorStatus, operatorReason, health);
+    }
+
+    /** Returns why the health check keeps the instance out of service, or empty if it does not. */
+    public Optional<String> failing() {
+        return health.failing() ? Optional.of(health.reason()) : Optional.empty();
     }
 
     /**
      * Returns the effective status: the strictest of the instance's own status, the override and the health verdict.
      */
     public InstanceStatus status() {
-        return failing.isPresent()
+        return health.failing()
                 ? InstanceStatus.OUT_OF_SERVICE
                 : operatorStatus.map(instance.status()::stricter).orElse(instance.status());
     }

@@ -137,15 +137,19 @@ public final class RegistrationStore {
     }
 
     /**
-     * A new registration, or one with a different check, starts with a passing verdict. The verdict gets a version even
+     * A new registration, or one with a different check, starts as not checked. The verdict gets a version even
      * if none is known here, because a node that missed the end of the previous registration still has its verdict.
      */
     private static HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
         long before = known == null ? 0 : known.verdict().version();
         boolean checkedAsBefore = known != null && known.instance().isCheckedAs(instance);
-        return checkedAsBefore || (before == 0 && instance.check().isEmpty())
-                ? HealthVerdict.NONE
-                : new HealthVerdict(false, "", Math.max(before + 1, now.epochMillis()));
+        if (checkedAsBefore || (before == 0 && instance.check().isEmpty())) {
+            return HealthVerdict.NONE;
+        }
+        long version = Math.max(before + 1, now.epochMillis());
+        return instance.check()
+                .map(check -> HealthVerdict.initial(check.hiddenUntilPass(), version))
+                .orElseGet(() -> new HealthVerdict(false, "", version));
     }
 
     private RegisterResult amend(StoredInstance known, RegisterCommand command, long generation, Now now) {
@@ -273,6 +277,21 @@ public final class RegistrationStore {
         }
         long version = Math.max(stored.verdict().version() + 1, now.epochMillis());
         state.verdict(stored, new HealthVerdict(failing, reason, version));
+        return Optional.of(state.snapshot(stored, now));
+    }
+
+    /**
+     * Changes the reason of a health verdict, unless the verdict has been replaced. The version rises by only one, so
+     * that a concurrent {@link #setVerdict} on another node wins.
+     *
+     * @return the updated instance, or empty if nothing changed
+     */
+    public Optional<InstanceSnapshot> explainVerdict(InstanceId id, HealthVerdict verdict, String reason, Now now) {
+        StoredInstance stored = state.find(id);
+        if (stored == null || !stored.isHome() || !stored.verdict().equals(verdict)) {
+            return Optional.empty();
+        }
+        state.verdict(stored, new HealthVerdict(verdict.failing(), reason, verdict.version() + 1));
         return Optional.of(state.snapshot(stored, now));
     }
 

@@ -75,8 +75,9 @@ class HealthSimulationTest {
         probed.add(new Probed(node, instance.port(), cluster.nowNanos()));
         CompletableFuture<ProbeResult> found = new CompletableFuture<>();
         cluster.at(Duration.ofMillis(5), () -> {
-            boolean works = !cutOff.contains(node) && !dead.contains(instance.port());
-            found.complete(works ? ProbeResult.PASSED : ProbeResult.failed("connection refused"));
+            ProbeResult reached =
+                    dead.contains(instance.port()) ? ProbeResult.failed("connection refused") : ProbeResult.PASSED;
+            found.complete(cutOff.contains(node) ? ProbeResult.unreachable("no route to host") : reached);
         });
         return found;
     }
@@ -296,6 +297,21 @@ class HealthSimulationTest {
                 .withCheck(HealthCheck.of(new HealthProbe.Http("/ready", "")).every(Duration.ofMinutes(10)));
         register(slower, 2);
         assertThat(handedOut()).as(seed()).isEqualTo(all());
+    }
+
+    @Test
+    void hiddenInstanceAppearsEverywhereWithItsFirstPass() {
+        start(1);
+        Instance added = instance(INSTANCES);
+        dead.add(added.port());
+        register(added.withCheck(added.check().orElseThrow().withHiddenUntilPass()), 1);
+        assertThat(handedOut()).isEqualTo(all());
+        cluster.run(INTERVAL);
+        assertThat(handedOut()).isEqualTo(all());
+
+        dead.clear();
+        cluster.run(INTERVAL.plusMillis(200));
+        assertThat(handedOut()).contains(added.port());
     }
 
     @Test

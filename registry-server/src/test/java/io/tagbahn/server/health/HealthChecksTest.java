@@ -24,11 +24,12 @@ import org.junit.jupiter.api.Test;
 class HealthChecksTest {
 
     private static final long SECOND = 1_000_000_000;
-    private static final ProbeResult FAILED = ProbeResult.failed("no");
+    private static final ProbeResult FAILED = ProbeResult.unreachable("no");
     private static final List<CheckResponse.Outcome> NOBODY = List.of();
 
     private HealthChecks checks = checks(NodeConfig.defaults().health().terms());
     private final List<HealthChecks.Subject> added = new ArrayList<>();
+    private HealthVerdict explained = HealthVerdict.NONE;
     private long now;
     private int port = 1_000;
 
@@ -64,12 +65,26 @@ class HealthChecksTest {
             for (HealthEffect effect : checks.tick(now)) {
                 HealthEffect.Probe probe = (HealthEffect.Probe) effect;
                 boolean first = seen.put(probe.instance().id().value(), true) == null;
-                effects.addAll(
-                        checks.onProbeResult(probe, first ? finding : ProbeResult.unknown("not this time"), now));
+                effects.addAll(probed(probe, first ? finding : ProbeResult.unknown("not this time")));
             }
             now += SECOND / 10;
         }
         return effects;
+    }
+
+    /** Reports a result and stores the new reason, if any. Returns the other effects. */
+    private List<HealthEffect> probed(HealthEffect.Probe probe, ProbeResult result) {
+        List<HealthEffect> others = new ArrayList<>();
+        for (HealthEffect effect : checks.onProbeResult(probe, result, now)) {
+            if (effect instanceof HealthEffect.Explain explain) {
+                HealthVerdict before = explain.verdict();
+                explained = new HealthVerdict(before.failing(), explain.reason(), before.version() + 1);
+                checks.onExplained(explain, explained);
+            } else {
+                others.add(effect);
+            }
+        }
+        return others;
     }
 
     private List<HealthEffect> answer(HealthEffect ask, List<CheckResponse.Outcome> outcomes) {
@@ -108,7 +123,7 @@ class HealthChecksTest {
 
     private List<Instance> foundAlone(HealthEffect probe, ProbeResult finding) {
         List<Instance> out = new ArrayList<>();
-        for (HealthEffect ask : checks.onProbeResult((HealthEffect.Probe) probe, finding, now)) {
+        for (HealthEffect ask : probed((HealthEffect.Probe) probe, finding)) {
             for (HealthEffect declare : answer(ask, NOBODY)) {
                 keep(declare, now);
                 out.add(declare.instance());
@@ -174,12 +189,12 @@ class HealthChecksTest {
         watch(1, 1, 1);
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
-        HealthEffect ask = checks.onProbeResult(probe, FAILED, now).get(0);
+        HealthEffect ask = probed(probe, FAILED).get(0);
         now += 9 * SECOND;
         assertThat(answer(ask, NOBODY)).as("within the interval").isEmpty();
         now += 2 * SECOND;
         probe = (HealthEffect.Probe) checks.tick(now).get(0);
-        ask = checks.onProbeResult(probe, FAILED, now).get(0);
+        ask = probed(probe, FAILED).get(0);
         assertThat(answer(ask, NOBODY)).as("after it").hasSize(1);
     }
 
@@ -207,6 +222,46 @@ class HealthChecksTest {
                                 answer(ask, List.of(CheckResponse.Outcome.FAILED, CheckResponse.Outcome.UNKNOWN)))
                         .as("others agree")
                         .isNotEmpty());
+    }
+
+    @Test
+    void instancesThatRespondWithErrorsAreRemovedHoweverMany() {
+        List<Instance> all = add(50, 1);
+        assertThat(runAlone(4, instance -> ProbeResult.failed("HTTP 503"))).hasSameElementsAs(all);
+        assertThat(checks.stats().heldByWave()).isZero();
+    }
+
+    @Test
+    void errorResponsesProveTheNetworkForUnreachableInstancesToo() {
+        List<Instance> silent = add(5, 1);
+        add(20, 1);
+        assertThat(runAlone(5, instance -> silent.contains(instance) ? FAILED : ProbeResult.failed("HTTP 503")))
+                .hasSize(25);
+    }
+
+    @Test
+    void resultFollowsTheProbesWhileTheInstanceStaysInService() {
+        checks.watch(List.of(new HealthChecks.Subject(instance(2, 3), HealthVerdict.initial(false, 1))), now);
+        assertThat(round(ProbeResult.PASSED)).isEmpty();
+        assertThat(explained.result()).isEqualTo(HealthVerdict.Result.PASSING);
+        assertThat(round(FAILED)).isEmpty();
+        assertThat(explained.result()).isEqualTo(HealthVerdict.Result.FAILING);
+        round(ProbeResult.PASSED);
+        for (int i = 0; i < 3; i++) {
+            assertThat(round(ProbeResult.unknown("busy"))).isEmpty();
+        }
+        assertThat(explained).isEqualTo(new HealthVerdict(false, "not checked: busy", 5));
+    }
+
+    @Test
+    void hiddenInstanceIsProbedAtOnceAndNeedsOnePass() {
+        Instance instance = instance(5, 1);
+        checks.watch(List.of(new HealthChecks.Subject(instance, HealthVerdict.initial(true, 1))), now);
+        assertThat(probed((HealthEffect.Probe) checks.tick(now).get(0), ProbeResult.notAllowed("denied")))
+                .isEmpty();
+        assertThat(round(FAILED)).isEmpty();
+        assertThat(explained).isEqualTo(new HealthVerdict(true, "no", 3));
+        assertThat(round(ProbeResult.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
     }
 
     @Test
@@ -370,7 +425,7 @@ class HealthChecksTest {
         now = 10 * SECOND;
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
         checks.watch(List.of(), now);
-        assertThat(checks.onProbeResult(probe, FAILED, now)).isEmpty();
+        assertThat(probed(probe, FAILED)).isEmpty();
         now = 100 * SECOND;
         assertThat(checks.tick(now)).isEmpty();
     }
@@ -382,7 +437,7 @@ class HealthChecksTest {
         HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
         now += 11 * SECOND;
         assertThat(checks.tick(now)).isEmpty();
-        assertThat(checks.onProbeResult(probe, FAILED, now)).singleElement().isInstanceOf(HealthEffect.Confirm.class);
+        assertThat(probed(probe, FAILED)).singleElement().isInstanceOf(HealthEffect.Confirm.class);
         assertThat(checks.tick(now)).hasSize(1);
     }
 
@@ -405,6 +460,7 @@ class HealthChecksTest {
         HealthChecks.Subject third = new HealthChecks.Subject(instance(1, 1), failing);
         assertThat(checks.watch(List.of(first), now)).isEmpty();
         assertThat(checks.watch(List.of(second, third, first), now))
-                .containsExactly(new HealthEffect.Declare(second.instance(), false, ""));
+                .containsExactly(new HealthEffect.Declare(
+                        second.instance(), false, "not checked: the node has reached health.instances"));
     }
 }

@@ -228,12 +228,37 @@ class ClusterHealthCheckTest {
 
     @Test
     void deniedAddressReliesOnHeartbeatsOnly() {
+        cluster = new TestingCluster(folder, 2, Map.of("health.deny", "127.0.0.0/8"));
         cluster.start("a");
-        Instance metadata = TestingCaller.instance("m", "s", "169.254.169.254", 80)
-                .setCheck(every500(CheckKind.HTTP).setDown(1));
-        cluster.at("a").register(metadata);
-        TestingCluster.eventually(() -> cluster.node("a").healthStats().unknown() > 2);
-        assertThat(allHandOut("m")).isTrue();
-        assertThat(cluster.node("a").healthStats().failed()).isZero();
+        cluster.at("a").register(webInstance());
+        TestingCluster.eventually(
+                () -> listed("a", "web").path("healthReason").asText().contains("blocked by health.deny"));
+        assertThat(listed("a", "web").has("health")).isFalse();
+        assertThat(allHandOut("web")).isTrue();
+        assertThat(asked).hasValue(0);
+    }
+
+    @Test
+    void replicasThatAllRespondWithErrorsAreRemovedAndNoneShowsPassingBeforeItsCheck() {
+        cluster.start("a");
+        webStatus.set(503);
+        TestingWeb http = new TestingWeb(cluster.node("a").httpAddress().orElseThrow());
+        http.put(
+                "/v1/instances/hidden",
+                "{'service':'s','host':'127.0.0.1','port':" + web.getAddress().getPort()
+                        + ",'check':{'kind':'http','path':'/ready','intervalMillis':500,'up':100,'hiddenUntilPass':true}}");
+        assertThat(idsAt("a")).isEmpty();
+        assertThat(listed("a", "hidden").path("check").path("hiddenUntilPass").asBoolean())
+                .isTrue();
+        for (int i = 0; i < 6; i++) {
+            cluster.at("a").register(webInstance().setId("web" + i));
+            assertThat(http.get("/v1/instances/web" + i).json().path("health").asText())
+                    .isNotEqualTo("PASSING");
+        }
+        TestingCluster.eventually(() -> allHandOut());
+
+        webStatus.set(200);
+        TestingCluster.eventually(() -> idsAt("a").size() == 7);
+        assertThat(listed("a", "hidden").path("health").asText()).isEqualTo("PASSING");
     }
 }

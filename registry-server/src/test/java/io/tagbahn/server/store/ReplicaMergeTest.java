@@ -162,6 +162,33 @@ class ReplicaMergeTest {
         assertThat(copy(ahead).verdict().failing()).isTrue();
     }
 
+    @Test
+    void copyFromANodeThatDropsHiddenUntilPassHasTheSameHashAndKeepsTheVerdict() {
+        HealthCheck check = HealthCheck.of(new HealthProbe.Tcp());
+        Instance hidden = instance(1).withCheck(check.withHiddenUntilPass());
+        Instance relayed = instance(1).withCheck(check);
+        assertThat(ContentHash.of(hidden)).isEqualTo(ContentHash.of(relayed));
+        store.register(registration(hidden), NOW);
+        store.apply(record(relayed, copy(store).generation() + 1, "urn:a"), NOW);
+        assertThat(copy(store).verdict().awaitsFirstProbe()).isTrue();
+    }
+
+    @Test
+    void newReasonNeverUndoesAFailureThatAnotherNodeDeclared() {
+        Instance checked = instance(1).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
+        store.register(registration(checked), NOW);
+        HealthVerdict initial = copy(store).verdict();
+        RegistrationStore other = store();
+        other.apply(copy(store), NOW);
+        store.setVerdict(checked, true, "refused", new Now(0, NOW.epochMillis() + 1_000));
+
+        Now later = new Now(0, NOW.epochMillis() + 2_000);
+        assertThat(store.explainVerdict(ID, initial, "no route to host", later)).isEmpty();
+        assertThat(other.explainVerdict(ID, initial, "no route to host", later)).isPresent();
+        store.apply(copy(other), later);
+        assertThat(copy(store).verdict().failing()).isTrue();
+    }
+
     private static RegisterCommand registration(Instance instance) {
         return RegisterCommand.of(
                 new RegisterRequest(instance, List.of(), Optional.empty(), RegisterMode.REPLACE, OptionalLong.empty()));

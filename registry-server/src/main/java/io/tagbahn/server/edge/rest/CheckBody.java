@@ -19,6 +19,7 @@ final class CheckBody {
     private String grpcService = "";
     private String portName = "";
     private boolean tls;
+    private boolean hiddenUntilPass;
     private long intervalMillis = HealthCheck.INTERVAL_DEFAULT.toMillis();
     private @Nullable Long timeoutMillis;
     private int up = HealthCheck.UP_DEFAULT;
@@ -29,17 +30,18 @@ final class CheckBody {
     /** @throws InvalidArgument for a field under {@code check} */
     static HealthCheck read(JsonReader json) throws IOException {
         CheckBody body = new CheckBody();
-        json.object(Map.of(
-                "kind", () -> body.kind = json.text(),
-                "path", () -> body.path = json.text(),
-                "hostHeader", () -> body.hostHeader = json.text(),
-                "grpcService", () -> body.grpcService = json.text(),
-                "portName", () -> body.portName = json.text(),
-                "tls", () -> body.tls = json.bool(),
-                "intervalMillis", () -> body.intervalMillis = json.number(),
-                "timeoutMillis", () -> body.timeoutMillis = json.number(),
-                "up", () -> body.up = json.integer(),
-                "down", () -> body.down = json.integer()));
+        json.object(Map.ofEntries(
+                Map.entry("kind", () -> body.kind = json.text()),
+                Map.entry("path", () -> body.path = json.text()),
+                Map.entry("hostHeader", () -> body.hostHeader = json.text()),
+                Map.entry("grpcService", () -> body.grpcService = json.text()),
+                Map.entry("portName", () -> body.portName = json.text()),
+                Map.entry("tls", () -> body.tls = json.bool()),
+                Map.entry("hiddenUntilPass", () -> body.hiddenUntilPass = json.bool()),
+                Map.entry("intervalMillis", () -> body.intervalMillis = json.number()),
+                Map.entry("timeoutMillis", () -> body.timeoutMillis = json.number()),
+                Map.entry("up", () -> body.up = json.integer()),
+                Map.entry("down", () -> body.down = json.integer())));
         try {
             return body.check();
         } catch (InvalidArgument e) {
@@ -57,7 +59,8 @@ final class CheckBody {
                 Duration.ofMillis(intervalMillis),
                 Duration.ofMillis(timeout == null ? usual : timeout),
                 up,
-                down);
+                down,
+                hiddenUntilPass);
     }
 
     private HealthProbe probe() {

@@ -17,6 +17,7 @@ import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.SemanticDiscoverResult;
 import io.tagbahn.server.store.InstanceView;
@@ -112,6 +113,9 @@ final class JsonViews {
         json.writeNumberField("timeoutMillis", check.timeout().toMillis());
         json.writeNumberField("up", check.up());
         json.writeNumberField("down", check.down());
+        if (check.hiddenUntilPass()) {
+            json.writeBooleanField("hiddenUntilPass", true);
+        }
         json.writeEndObject();
     }
 
@@ -138,8 +142,12 @@ final class JsonViews {
         }
         optional(json, "operatorReason", registered.operatorReason());
         if (registered.instance().check().isPresent()) {
-            json.writeStringField("health", registered.failing().isPresent() ? "FAILING" : "PASSING");
-            optional(json, "healthReason", registered.failing());
+            HealthVerdict health = registered.health();
+            // Generated clients reject a new constant, so a check without a result has only a reason.
+            if (health.result() != HealthVerdict.Result.NOT_CHECKED) {
+                json.writeStringField("health", health.result().name());
+            }
+            optional(json, "healthReason", Optional.of(health.reason()).filter(reason -> !reason.isEmpty()));
         }
         texts(json, "tags", registered.tags());
         json.writeNumberField("generation", registered.generation());

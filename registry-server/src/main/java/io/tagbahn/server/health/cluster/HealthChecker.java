@@ -142,7 +142,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         if (withheld > warnedOfWithheld
                 && (warnedOfWithheld == 0 || nowNanos - warnedNanos >= MASS_FAILURE_WARNING.toNanos())) {
             log.warn(
-                    "{} health verdicts withheld: so many instances fail at once that this node's "
+                    "{} health verdicts withheld: so many instances are unreachable at once that this node's "
                             + "network may be at fault, and no other home can confirm",
                     withheld - warnedOfWithheld);
             warnedOfWithheld = withheld;
@@ -169,7 +169,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                         left);
             }
             seen = view;
-            // Refresh again until no unchecked instance is still marked as failing.
+            // Refresh again until every unchecked instance is marked as such.
             seenVersion = effects.isEmpty() ? listed.version() : -1;
         }
         execute(effects);
@@ -197,6 +197,8 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                 ask(ask);
             } else if (effect instanceof HealthEffect.Declare declare) {
                 declare(declare);
+            } else if (effect instanceof HealthEffect.Explain explain) {
+                explain(explain);
             }
         }
     }
@@ -273,12 +275,30 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private void onStored(HealthEffect.Declare declare, InstanceSnapshot stored, long deadlineNanos) {
         if (declare.failing()) {
             log.info("instance {} is failing its health check: {}", stored.id(), declare.reason());
+        } else if (declare.reason().isEmpty()) {
+            log.info("instance {} is passing its health check", stored.id());
         } else {
-            log.info("instance {} is no longer failing its health check", stored.id());
+            log.info("instance {} relies on its heartbeats; {}", stored.id(), declare.reason());
         }
         synchronized (checks) {
             checks.onDeclared(declare, stored.verdict(), ticker.getAsLong());
         }
+        replicate(stored, deadlineNanos);
+    }
+
+    private void explain(HealthEffect.Explain explain) {
+        InstanceId id = explain.instance().id();
+        long deadlineNanos = ticker.getAsLong() + WRITE_DEADLINE.toNanos();
+        local.write(deadlineNanos, (store, now) -> store.explainVerdict(id, explain.verdict(), explain.reason(), now))
+                .thenAccept(stored -> stored.ifPresent(snapshot -> {
+                    synchronized (checks) {
+                        checks.onExplained(explain, snapshot.verdict());
+                    }
+                    replicate(snapshot, deadlineNanos);
+                }));
+    }
+
+    private void replicate(InstanceSnapshot stored, long deadlineNanos) {
         // Nodes that miss it get it through hinted handoff, or through anti-entropy at the latest.
         coordinator.replicate(stored, deadlineNanos).exceptionally(error -> {
             log.debug("could not replicate the health verdict of instance {}", stored.id(), error);

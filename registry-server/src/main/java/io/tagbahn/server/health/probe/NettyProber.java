@@ -28,6 +28,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,10 @@ public final class NettyProber implements Prober, AutoCloseable {
     private static final int LOOKUPS_WAITING_MAX = 256;
     private static final int LOOKUP_IDLE_SECONDS = 10;
     private static final int READ_BYTES_MAX = 4 << 10;
+
+    /** The messages of glibc, musl and the JDK's hosts file for a name that is known not to exist. */
+    private static final Pattern NO_SUCH_NAME =
+            Pattern.compile("Name or service not known|No address associated|Name does not resolve|in hosts file");
 
     private final ProbeTargets targets;
     private final int inFlightMax;
@@ -100,7 +106,7 @@ public final class NettyProber implements Prober, AutoCloseable {
             if (address.isPresent()) {
                 connect(List.of(address.get()), instance.checkedPort(), probe);
             } else {
-                Future<?> limit = limit(probe, ProbeResult.unknown("host name resolution timed out"));
+                Future<?> limit = limit(probe, () -> ProbeResult.unknown("host name resolution timed out"));
                 lookups.execute(() -> lookUp(instance, probe, limit));
             }
         } catch (RejectedExecutionException e) {
@@ -111,8 +117,8 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     /** Completes the probe with the given result after its timeout, unless the returned timer is cancelled. */
-    private Future<?> limit(ProbeInFlight probe, ProbeResult late) {
-        Runnable end = () -> probe.result.complete(late);
+    private Future<?> limit(ProbeInFlight probe, Supplier<ProbeResult> late) {
+        Runnable end = () -> probe.result.complete(late.get());
         Future<?> timer = loop.schedule(end, probe.timeoutMillis, TimeUnit.MILLISECONDS);
         probe.result.whenComplete((found, error) -> timer.cancel(false));
         return timer;
@@ -128,10 +134,18 @@ public final class NettyProber implements Prober, AutoCloseable {
                 connect(found, instance.checkedPort(), probe);
             }
         } catch (UnknownHostException e) {
-            probe.result.complete(ProbeResult.unknown("unknown host"));
+            probe.result.complete(unresolved(e));
         } catch (RejectedExecutionException e) {
             probe.result.complete(ProbeResult.unknown("node is shutting down"));
         }
+    }
+
+    /** The JDK tells a name that does not exist from a resolver that does not respond only in the message. */
+    private static ProbeResult unresolved(UnknownHostException error) {
+        String reason = "host name does not resolve";
+        return NO_SUCH_NAME.matcher(String.valueOf(error.getMessage())).find()
+                ? ProbeResult.failed(reason)
+                : ProbeResult.unreachable(reason);
     }
 
     private void connect(List<InetAddress> addresses, int port, ProbeInFlight probe) {
@@ -148,7 +162,7 @@ public final class NettyProber implements Prober, AutoCloseable {
     }
 
     private void connect(InetSocketAddress address, ProbeInFlight probe) {
-        limit(probe, ProbeResult.failed("no response within " + probe.timeoutMillis + " ms"));
+        limit(probe, probe::timedOut);
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -160,7 +174,7 @@ public final class NettyProber implements Prober, AutoCloseable {
                     protected void initChannel(Channel channel) {
                         probe.closeWhenDone(channel);
                         if (probe.tls) {
-                            ProbeTls.addTo(channel, probe, address.getPort());
+                            ProbeTls.addTo(channel, probe);
                         }
                         if (probe.probe instanceof HealthProbe.Http) {
                             HttpProbe.addTo(channel.pipeline(), probe);
@@ -171,7 +185,9 @@ public final class NettyProber implements Prober, AutoCloseable {
                 })
                 .connect(address)
                 .addListener(connected -> {
-                    if (!connected.isSuccess()) {
+                    if (connected.isSuccess()) {
+                        probe.connected();
+                    } else {
                         probe.notConnected(connected.cause());
                     }
                 });
@@ -199,12 +215,8 @@ public final class NettyProber implements Prober, AutoCloseable {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof SslHandshakeCompletionEvent handshake) {
-                if (handshake.isSuccess()) {
-                    begin(context);
-                } else {
-                    probe.broken(handshake.cause());
-                }
+            if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess()) {
+                begin(context);
             }
         }
 

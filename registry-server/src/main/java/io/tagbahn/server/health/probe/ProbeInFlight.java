@@ -8,10 +8,8 @@ import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.health.ProbeResult;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.net.SocketException;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
@@ -27,6 +25,7 @@ final class ProbeInFlight {
     final String host;
 
     private final String authority;
+    private volatile boolean connected;
 
     ProbeInFlight(Instance instance) {
         HealthCheck check = instance.check().orElseThrow();
@@ -42,6 +41,17 @@ final class ProbeInFlight {
         return authority;
     }
 
+    void connected() {
+        connected = true;
+    }
+
+    /** Returns the result of a probe that runs out of time now. An accepted connection proves that the network works. */
+    ProbeResult timedOut() {
+        return connected
+                ? ProbeResult.failed("no response within " + timeoutMillis + " ms")
+                : ProbeResult.unreachable("no connection within " + timeoutMillis + " ms");
+    }
+
     void passed() {
         result.complete(ProbeResult.PASSED);
     }
@@ -53,8 +63,8 @@ final class ProbeInFlight {
     /** Fails the probe. An error on an established connection is attributed to the instance. */
     void broken(Throwable error) {
         Throwable cause = error instanceof DecoderException && error.getCause() != null ? error.getCause() : error;
-        if (cause instanceof SSLException) {
-            failed("TLS error");
+        if (cause instanceof SSLException tlsError) {
+            failed(ProbeTls.describe(tlsError));
             return;
         }
         failed(cause instanceof IOException ? "connection lost" : "malformed response");
@@ -62,16 +72,19 @@ final class ProbeInFlight {
 
     /** Handles a failed connection attempt. The result is unknown if the cause may be local. */
     void notConnected(Throwable error) {
+        String message = String.valueOf(error.getMessage());
         if (error instanceof NoRouteToHostException) {
-            failed("no route to host");
-        } else if (error instanceof ConnectException && !(error instanceof BindException)) {
+            result.complete(ProbeResult.unreachable("no route to host"));
+        } else if (message.contains("unreachable")) {
+            result.complete(ProbeResult.unreachable("network unreachable"));
+        } else if (message.contains("timed out")) {
+            result.complete(timedOut());
+        } else if (error instanceof ConnectException) {
             failed("connection refused");
-        } else if (error instanceof SocketException
-                && String.valueOf(error.getMessage()).contains("unreachable")) {
-            failed("network unreachable");
+        } else if (message.contains("reset")) {
+            failed("connection reset");
         } else {
-            result.complete(
-                    ProbeResult.unknown("cannot connect: " + error.getClass().getSimpleName()));
+            result.complete(ProbeResult.unknown("cannot connect: " + message));
         }
     }
 

@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,11 +29,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIMatcher;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.StandardConstants;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -199,7 +207,7 @@ class NettyProberTest {
     }
 
     @Test
-    void tlsProbesAcceptAnyCertificate(@TempDir Path folder) throws Exception {
+    void tlsProbesAcceptAnyCertificateAndSendTheServerName(@TempDir Path folder) throws Exception {
         KeyManagerFactory keys = TestingCertificate.make(folder);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
@@ -211,6 +219,7 @@ class NettyProberTest {
         assertThat(foundByTls(http, works)).isEqualTo(ProbeResult.PASSED);
         assertThat(foundByTls(http, fails)).isEqualTo(ProbeResult.failed("HTTP 503"));
         assertThat(foundByTls(new HealthProbe.Tcp(), works)).isEqualTo(ProbeResult.PASSED);
+        assertServerNameIsSent(servers);
         TestingGrpc grpc = new TestingGrpc(SslContextBuilder.forServer(keys)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
@@ -225,11 +234,71 @@ class NettyProberTest {
                 .isEqualTo(ProbeResult.failed("not serving (2)"));
     }
 
+    private void assertServerNameIsSent(ServerSocketFactory servers) throws Exception {
+        List<String> names = new CopyOnWriteArrayList<>();
+        SNIMatcher onlyShop = new SNIMatcher(StandardConstants.SNI_HOST_NAME) {
+            @Override
+            public boolean matches(SNIServerName name) {
+                names.add(((SNIHostName) name).getAsciiName());
+                return ((SNIHostName) name).getAsciiName().startsWith("shop");
+            }
+        };
+        for (String host : List.of("shop.example:8443", "shop.example.", "shop", "", "127.0.0.1:80", "[::1]", "blog")) {
+            var server = (SSLServerSocket) servers.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            SSLParameters parameters = server.getSSLParameters();
+            parameters.setSNIMatchers(List.of(onlyShop));
+            server.setSSLParameters(parameters);
+            assertThat(foundByTls(new HealthProbe.Http("/", host), says(server, "HTTP/1.1 200 OK\r\n\r\n")))
+                    .as(host)
+                    .isEqualTo(
+                            host.equals("blog")
+                                    ? ProbeResult.failed("TLS error: the server does not know the host name; "
+                                            + "set hostHeader (unrecognized_name)")
+                                    : ProbeResult.PASSED);
+        }
+        assertThat(names).containsExactly("shop.example", "shop.example", "shop", "blog");
+    }
+
+    @Test
+    void resetOrClosedConnectionFailsEveryKindOfProbe() throws Exception {
+        for (boolean reset : List.of(true, false)) {
+            for (HealthProbe probe : List.of(new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
+                for (boolean tls : List.of(true, false)) {
+                    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                        HealthCheck check = HealthCheck.of(probe).withTimeout(Duration.ofSeconds(10));
+                        var result = prober.probe(instance(probe, "127.0.0.1", server.getLocalPort())
+                                .withCheck(tls ? check.withTls() : check));
+                        try (Socket socket = server.accept()) {
+                            socket.setSoLinger(reset, 0);
+                        }
+                        ProbeResult found = result.toCompletableFuture().get(10, TimeUnit.SECONDS);
+                        assertThat(found.kind()).as(found.reason()).isEqualTo(ProbeResult.Kind.FAILED);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void nameThatDoesNotResolveFailsAndOnlyAnAnswerProvesTheNetwork() throws Exception {
+        NettyProber.Resolver resolver = name -> {
+            throw new UnknownHostException(name + ": "
+                    + (name.equals("gone") ? "Name or service not known" : "Temporary failure in name resolution"));
+        };
+        try (NettyProber unresolved = new NettyProber(HERE, 8, resolver)) {
+            assertThat(found(unresolved, instance(new HealthProbe.Tcp(), "gone", 80)))
+                    .isEqualTo(ProbeResult.failed("host name does not resolve"));
+            assertThat(found(unresolved, instance(new HealthProbe.Tcp(), "other", 80)))
+                    .isEqualTo(ProbeResult.unreachable("host name does not resolve"));
+        }
+    }
+
     @Test
     void plaintextServerFailsTheTlsProbe() throws Exception {
         for (HealthProbe probe :
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
-            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.failed("TLS error"));
+            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n")))
+                    .isEqualTo(ProbeResult.failed("TLS error: the port does not use TLS"));
             assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no response within 700 ms"));
         }
     }
@@ -241,7 +310,7 @@ class NettyProberTest {
             for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
                 ProbeResult finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
                 assertThat(finding.outcome()).as(host).isEqualTo(CheckResponse.Outcome.UNKNOWN);
-                assertThat(finding.barred()).as(host).isTrue();
+                assertThat(finding.kind()).as(host).isEqualTo(ProbeResult.Kind.NOT_ALLOWED);
             }
         }
     }
