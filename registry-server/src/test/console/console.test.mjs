@@ -573,7 +573,7 @@ test('where tokens are wanted, one is asked for, kept in the tab alone, and sent
     assert.equal(await page.evaluate(() => sessionStorage.getItem('tagbahn.token')), secret);
     assert.deepEqual(await page.evaluate(() => [localStorage.getItem('tagbahn.token'), document.cookie]), [null, '']);
     assert.ok(!page.url().includes(secret));
-    const sent = requests.filter(each => each.headers.authorization === 'Bearer ' + secret);
+    const sent = requests.filter(each => each.headers['tagbahn-token'] === secret);
     assert.ok(sent.length > 0 && sent.every(each => each.url.startsWith(guarded.url) && !each.url.includes(secret)));
     const other = await context.newPage();
     await other.goto(guarded.url);
@@ -600,7 +600,7 @@ test('a browser that keeps nothing shows it all the same', async () => {
   await page.locator('#token').click();
   await page.locator('#token-text').fill('tgb_some_token');
   await page.getByRole('button', { name: 'Save' }).click();
-  await eventually('sent', () => requests.some(each => each.headers.authorization === 'Bearer tgb_some_token'));
+  await eventually('sent', () => requests.some(each => each.headers['tagbahn-token'] === 'tgb_some_token'));
 });
 
 test('how the node bears its load is told', async () => {

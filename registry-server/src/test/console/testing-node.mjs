@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 const COMMAND = process.env.TAGBAHN ?? fileURLToPath(new URL('../../../../tagbahn', import.meta.url));
 const START_MILLIS = 120_000;
 
-async function freePort() {
+export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await new Promise(resolve => server.once('listening', resolve));
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());

@@ -10,6 +10,8 @@ const SILENT_MILLIS_MAX = 45_000;
 const POLL_MILLIS_MIN = 2_000;
 const AGAIN_MILLIS_MIN = 2_000;
 const AGAIN_MILLIS_MAX = 30_000;
+/** Where the node is, with the path prefix of a reverse proxy, and without a login in the URL, which fetch refuses. */
+const BASE = location.origin + new URL('..', import.meta.url).pathname.slice(0, -1);
 
 /**
  * What goes on with the connection: `lost` and `back`, `denied` where a token is needed, `token` where it has changed.
@@ -66,7 +68,7 @@ export function address(path, query) {
     }
   }
   const text = parameters.toString();
-  return text ? path + '?' + text : path;
+  return BASE + (text ? path + (path.includes('?') ? '&' : '?') + text : path);
 }
 
 /**
@@ -83,9 +85,9 @@ async function send(method, path, options, signal) {
     // Looking on must not be what overloads a registry.
     headers['tagbahn-criticality'] = 'sheddable';
   }
-  if (token()) {
-    headers.authorization = 'Bearer ' + token();
-  }
+  // Authorization is left to a proxy's login. Even an empty token keeps the node from answering 401, after which the
+  // browser would forget that login.
+  headers['tagbahn-token'] = token();
   let body = options.body;
   if (options.json !== undefined) {
     headers['content-type'] = 'application/json';
@@ -95,7 +97,7 @@ async function send(method, path, options, signal) {
   }
   let response;
   try {
-    response = await fetch(address(path, options.query), { method, headers, body, signal, cache: 'no-store', redirect: 'error', credentials: 'omit' });
+    response = await fetch(address(path, options.query), { method, headers, body, signal, cache: 'no-store', redirect: 'error', credentials: 'same-origin' });
   } catch (error) {
     if (options.signal?.aborted) {
       throw error;
@@ -103,20 +105,23 @@ async function send(method, path, options, signal) {
     connection.dispatchEvent(new Event('lost'));
     throw new Problem(0, { detail: 'no response from ' + location.host });
   }
-  connection.dispatchEvent(new Event('back'));
-  if (!response.ok) {
-    throw await problem(response);
+  const failure = response.ok ? null : await problem(response);
+  // A gateway error without problem details comes from a proxy that cannot reach the node.
+  connection.dispatchEvent(new Event(failure && !failure.type && response.status >= 502 ? 'lost' : 'back'));
+  if (failure) {
+    throw failure;
   }
   return response;
 }
 
 /** @param {Response} response */
 async function problem(response) {
-  if (response.status === 401) {
+  const isProblem = (response.headers.get('content-type') ?? '').startsWith('application/problem+json');
+  const failure = new Problem(response.status, isProblem ? await response.json().catch(() => ({})) : {});
+  if (failure.type === 'unauthorized' || failure.type === 'bad-token') {
     connection.dispatchEvent(new Event('denied'));
   }
-  const isProblem = (response.headers.get('content-type') ?? '').startsWith('application/problem+json');
-  return new Problem(response.status, isProblem ? await response.json().catch(() => ({})) : {});
+  return failure;
 }
 
 /**
@@ -246,7 +251,6 @@ export async function follow(path, query, signal, changed, told) {
   while (!signal.aborted) {
     try {
       await stream(path, query, signal, last, event => {
-        wait = AGAIN_MILLIS_MIN;
         if (event.id) {
           last = event.id;
         }
@@ -254,6 +258,7 @@ export async function follow(path, query, signal, changed, told) {
           const body = JSON.parse(event.data);
           throw new Problem(body.status, body);
         }
+        wait = AGAIN_MILLIS_MIN;
         changed(JSON.parse(event.data));
       }, () => told(null));
       told(new Problem(0, { title: 'The stream ended', detail: 'reconnecting' }));

@@ -81,7 +81,7 @@ export function put(element, ...children) {
  */
 export function icon(name) {
   return s('svg', { class: 'icon', 'aria-hidden': 'true', width: 16, height: 16 },
-    s('use', { href: '/ui/icons.svg#' + name }));
+    s('use', { href: new URL('icons.svg', import.meta.url).pathname + '#' + name }));
 }
 
 /**

@@ -23,9 +23,12 @@ const MEANS = {
   'out-of-service': 'Lookups stop returning the instance.',
 };
 
-/** @param {string} id */
-function path(id) {
-  return '/v1/instances/' + encodeURIComponent(id);
+/**
+ * The id goes in the query, because proxies decode slashes in a path.
+ * @param {string} id
+ */
+function path(id, below = '') {
+  return '/v1/instances/-' + below + '?id=' + encodeURIComponent(id);
 }
 
 /**
@@ -113,7 +116,7 @@ function statusForm(id, changed) {
     danger: status !== 'up',
     act: async () => {
       const why = reason.value.trim();
-      await call('PUT', path(id) + '/status', { json: why ? { status, reason: why } : { status } });
+      await call('PUT', path(id, '/status'), { json: why ? { status, reason: why } : { status } });
       await changed();
       return `Set ${id} to ${status.replaceAll('-', ' ')}.`;
     },

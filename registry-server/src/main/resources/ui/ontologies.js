@@ -22,7 +22,7 @@ const ENDINGS = { ttl: TYPES[0][0], nt: TYPES[1][0], rdf: TYPES[2][0], owl: TYPE
 
 /** @param {string} iri */
 function path(iri) {
-  return '/v1/ontologies/' + encodeURIComponent(iri);
+  return '/v1/ontologies/-?iri=' + encodeURIComponent(iri);
 }
 
 /** @type {import('./ui.js').View} */

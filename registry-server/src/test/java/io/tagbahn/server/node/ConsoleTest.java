@@ -90,7 +90,8 @@ final class ConsoleTest {
                     .contains("default-src 'none'", "script-src 'self'", "style-src 'self'", "frame-ancestors 'none'")
                     .doesNotContain("unsafe", "http:", "https:", "*");
         }
-        assertThat(web.get("/").response().body()).isEqualTo(resource("/ui/index.html"));
+        assertThat(web.get("/").response().body())
+                .isEqualTo(resource("/ui/index.html").replace("\"./", "\"./ui/"));
         assertThat(web.get("/ui/files.txt").status()).isEqualTo(404);
     }
 
@@ -135,9 +136,9 @@ final class ConsoleTest {
                     .as(name)
                     .isSubsetOf(scripts());
         }
-        for (String path : found("(?:src|href)=\"/ui/([^\"]+)\"", resource("/ui/index.html"))) {
-            assertThat(files()).contains(path);
-        }
+        assertThat(found("(?:src|href)=\"([^#\"]+)\"", resource("/ui/index.html")))
+                .isNotEmpty()
+                .isSubsetOf(files().stream().map(name -> "./" + name).toList());
         List<String> symbols = found("symbol id=\"(\\w+)\"", resource("/ui/icons.svg"));
         for (String view : found("const VIEWS = \\[([^\\]]+)\\]", resource("/ui/main.js"))) {
             assertThat(symbols).containsExactlyInAnyOrder(view.split(", "));

@@ -272,4 +272,20 @@ final class HttpAccessTest {
         assertThat(get("/v1/members", "tgb_aaaaaaaaaa_" + "b".repeat(32)).problem())
                 .isEqualTo("bad-token");
     }
+
+    @Test
+    void tokenHasItsOwnHeaderWhereAProxyUsesAuthorization() {
+        for (String login : List.of("Basic YTpi", "Bearer of.the.proxy")) {
+            HttpRequest.Builder request = request("/v1/tokens", NO_TOKEN).header("authorization", login);
+
+            assertThat(web.send(request).status()).isEqualTo(401);
+            assertThat(web.send(request.setHeader("tagbahn-token", full)).status())
+                    .isEqualTo(200);
+            assertThat(web.send(request.setHeader("tagbahn-token", limited)).problem())
+                    .isEqualTo("forbidden");
+            Answer refused = web.send(request.setHeader("tagbahn-token", "tgb_unknown"));
+            assertThat(refused.problem()).isEqualTo("bad-token");
+            assertThat(refused.status()).isEqualTo(403);
+        }
+    }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingWeb.encoded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -388,7 +392,7 @@ final class HttpApiTest {
                 "Tagbahn-Deadline-Millis: soon",
                 "Tagbahn-Criticality: very",
                 "Tagbahn-Attempt: -1",
-                "Authorization: Basic eA==")) {
+                "Authorization: tgb_without_a_scheme")) {
             String[] parts = header.split(": ", -1);
             Answer refused = web.send(web.request("/v1/services/s/instances").header(parts[0], parts[1]));
             assertThat(refused.status()).as(header).isEqualTo(400);
@@ -422,6 +426,26 @@ final class HttpApiTest {
         assertThat(refused.json().get("signal").asText()).isEqualTo("RETRY_AFTER");
         assertThat(refused.json().get("retryAfterMillis").asLong()).isPositive();
         assertThat(heartbeatAroundARead("greedy")).contains("HTTP/1.1 200");
+        assertEventSourceIsToldToRetry("greedy");
+    }
+
+    private void assertEventSourceIsToldToRetry(String name) {
+        // The first line of an accepted stream is an event's id.
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
+            HttpResponse<Stream<String>> response = web.client()
+                    .send(
+                            web.request("/v1/watch?tag=s")
+                                    .header("Tagbahn-Caller", name)
+                                    .header("accept", "text/event-stream")
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofLines());
+            try (Stream<String> lines = response.body()) {
+                assertThat(response.statusCode()).isEqualTo(200);
+                assertThat(response.headers().firstValue("content-type")).contains("text/event-stream; charset=utf-8");
+                assertThat(String.join("\n", lines.limit(3).toList()))
+                        .matches("retry: \\d{4}\nevent: problem\ndata: \\{.*\"status\":429.*");
+            }
+        });
     }
 
     /** Sends a heartbeat's headers, makes a read as the same caller, then sends the body. Returns the response. */

@@ -28,7 +28,7 @@ final class EventReaders implements AutoCloseable {
     private static final int OPENING_MAX = 64;
 
     /** A cold node sheds some of these requests. */
-    private static final Pattern REFUSAL = Pattern.compile("HTTP/1.1 (429|503)");
+    private static final Pattern REFUSAL = Pattern.compile("(?s)HTTP/1.1 (429|503|200.*\r\n\r\nretry: )");
 
     private static final byte LINE_END = '\n';
 

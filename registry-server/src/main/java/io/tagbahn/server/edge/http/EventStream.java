@@ -2,15 +2,15 @@
 package io.tagbahn.server.edge.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.edge.http.Events.Event;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * and holds at most one event in memory.
  */
 final class EventStream implements StreamGroups.Waiter {
+
+    static final String TYPE = HttpCall.EVENTS + "; charset=utf-8";
+
+    /** A browser keeps the delay for all later reconnections, so it must not be tiny. */
+    private static final long RETRY_MILLIS_MIN = 1_000;
 
     private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -90,15 +95,24 @@ final class EventStream implements StreamGroups.Waiter {
         }
         Throwable cause = Futures.cause(failure);
         Problems.Problem problem = cause instanceof RegistryException error ? Problems.of(error) : Problems.failed();
-        String retry = cause instanceof Overloaded busy
-                ? "retry: " + busy.retryAfter().orElse(Duration.ofSeconds(1)).toMillis() + "\n"
-                : "";
-        ByteBuf bytes = channel.alloc().buffer(256);
-        ByteBufUtil.writeUtf8(bytes, retry + "event: problem\ndata: ");
-        bytes.writeBytes(problem.response().body());
-        ByteBufUtil.writeUtf8(bytes, "\n\n");
-        sink.send(bytes, false);
+        sink.send(Unpooled.wrappedBuffer(problemEvent(problem)), false);
         end();
+    }
+
+    /**
+     * Returns a stream that only reports a transient problem. A browser reconnects after that, but gives up for good
+     * after any status other than 200.
+     */
+    static WebResponse retryLater(Problems.Problem problem) {
+        return new WebResponse(200, TYPE, problemEvent(problem), Map.of());
+    }
+
+    private static ByteBuffer problemEvent(Problems.Problem problem) {
+        long retryMillis = Math.max(
+                RETRY_MILLIS_MIN, problem.retryAfter().map(Duration::toMillis).orElse(0L));
+        return StandardCharsets.UTF_8.encode(
+                (problem.isTransient() ? "retry: " + retryMillis + "\n" : "") + "event: problem\ndata: "
+                        + StandardCharsets.UTF_8.decode(problem.response().body()) + "\n\n");
     }
 
     /** Ends the stream cleanly. The client can resume with its last token on any node. */

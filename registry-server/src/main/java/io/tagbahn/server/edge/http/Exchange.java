@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
@@ -16,12 +17,15 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.server.edge.Operation;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +42,9 @@ final class Exchange {
     private static final int UNAUTHENTICATED_BYTES_MAX = 4_096;
 
     private static final String OVERLOADED_MESSAGE = AdmissionController.OVERLOADED_MESSAGE;
+
+    /** The target that Netty's decoder substitutes if it cannot read the request line. */
+    private static final String UNREADABLE_TARGET = "/bad-request";
 
     private final HttpShared shared;
     private final HttpRequest request;
@@ -94,7 +101,20 @@ final class Exchange {
                             "the limit is " + shared.limits.headBytesMax() + " bytes")
                     .response();
         }
-        return badRequest(String.valueOf(cause.getMessage()));
+        return badRequest(malformedPart(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)));
+    }
+
+    /** Describes a decoding error. The decoder's own message only helps to tell which part is wrong. */
+    private String malformedPart(String decoderMessage) {
+        if (!request.decoderResult().isFailure()) {
+            return "the chunked body is malformed; each chunk must start with its size in hexadecimal and CR LF";
+        } else if (request.uri().equals(UNREADABLE_TARGET)) {
+            return "the request line must be METHOD PATH HTTP/1.1, ended by CR LF; encode spaces in the path as %20"
+                    + (shared.isEncrypted() ? "" : ", and use http://, not https://");
+        } else if (decoderMessage.contains("content-length") || decoderMessage.contains("transfer-encoding")) {
+            return "send either one Content-Length with a number of bytes, or Transfer-Encoding: chunked";
+        }
+        return "each header must be NAME: VALUE, ended by CR LF, without spaces in the name or control characters";
     }
 
     private static WebResponse badRequest(String why) {
@@ -130,7 +150,7 @@ final class Exchange {
                 shared.authenticator.accept(Headers.context(Headers.of(request.headers())));
                 isAuthenticated = true;
             } catch (RegistryException e) {
-                rejection = Optional.of(Problems.of(e).response());
+                rejection = Optional.of(response(Problems.of(e)));
             }
         }
     }
@@ -144,12 +164,17 @@ final class Exchange {
             return Optional.of(Problems.Problem.of(505, "bad-version", "HTTP version not supported", "use HTTP/1.1")
                     .response());
         }
-        if (shared.isLocal && !hosts.isEmpty() && !isLocalName(hosts.get(0))) {
+        if (shared.isLocal && !hosts.isEmpty() && !isAllowedHost(hosts.get(0))) {
             return Optional.of(Problems.misdirected(hosts.get(0)).response());
         }
-        String expectation = request.headers().get(HttpHeaderNames.EXPECT);
-        if (expectation != null && !HttpUtil.is100ContinueExpected(request)) {
-            return Optional.of(Problems.Problem.of(417, "expectation-failed", "Expectation failed", expectation)
+        // An HTTP/1.0 request may carry 100-continue, which is then ignored (RFC 9110, section 10.1.1).
+        String expectation = request.headers().get(HttpHeaderNames.EXPECT, "");
+        if (!expectation.isEmpty() && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expectation)) {
+            return Optional.of(Problems.Problem.of(
+                            417,
+                            "expectation-failed",
+                            "Expectation failed",
+                            "Expect must be 100-continue, got '" + expectation + "'")
                     .response());
         }
         RequestTarget parsed = RequestTarget.parse(request.uri());
@@ -157,7 +182,8 @@ final class Exchange {
         String method = request.method().name();
         found = shared.router.find(method, parsed);
         if (found instanceof Router.Found.NoSuchPath) {
-            return Optional.of(Problems.noPath(parsed.path()).response());
+            return Optional.of(
+                    Problems.noPath(parsed.path(), shared.router.advice(parsed)).response());
         } else if (found instanceof Router.Found.NoSuchMethod other) {
             Map<String, String> allow = Map.of("allow", String.join(", ", other.allowed()));
             return Optional.of(
@@ -172,17 +198,18 @@ final class Exchange {
     }
 
     /**
-     * Returns true if the Host header is localhost or an IP address. This prevents DNS rebinding, in which a web page
+     * Returns true if the Host header is localhost, an IP address or configured. This prevents DNS rebinding, in which a web page
      * reaches a loopback port through a name that its author controls.
      */
-    private static boolean isLocalName(String host) {
+    private boolean isAllowedHost(String host) {
         // A colon inside brackets is part of an IPv6 address.
         int end = host.indexOf(':', Math.max(0, host.indexOf(']')));
         String name = (end < 0 ? host : host.substring(0, end)).toLowerCase(Locale.ROOT);
         return name.equals("localhost")
                 || name.endsWith(".localhost")
                 || (name.startsWith("[") && name.endsWith("]"))
-                || IPV4.matcher(name).matches();
+                || IPV4.matcher(name).matches()
+                || shared.limits.allowedHosts().contains(name);
     }
 
     private Optional<WebResponse> admit(Route route, long waitedNanos, long nowNanos) {
@@ -190,16 +217,15 @@ final class Exchange {
             return Optional.empty();
         }
         if (shared.counters.outboundBytes.get() > shared.limits.outboundBytesMax()) {
-            return Optional.of(memoryExhausted().response());
+            return Optional.of(response(memoryExhausted()));
         }
         return gate.flatMap(loop -> loop.reject(route.operation().criticality().get(), waitedNanos, nowNanos))
-                .map(shed -> Problems.of(new Overloaded(
-                                OVERLOADED_MESSAGE,
-                                shed.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
-                                shed.elsewhere()
-                                        ? Optional.empty()
-                                        : Optional.of(Duration.ofMillis(Math.round(shed.waitMillis())))))
-                        .response());
+                .map(shed -> response(Problems.of(new Overloaded(
+                        OVERLOADED_MESSAGE,
+                        shed.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
+                        shed.elsewhere()
+                                ? Optional.empty()
+                                : Optional.of(Duration.ofMillis(Math.round(shed.waitMillis())))))));
     }
 
     /** Executes the request and calls back once with the outcome, on any thread. */
@@ -256,10 +282,22 @@ final class Exchange {
         CallContext known = request.method().equals(HttpMethod.GET)
                 ? context
                 : context.withFrom(AdmissionController.formatAddress(peer));
-        WebRequest web =
-                new WebRequest(request.method().name(), parsed.path(), parsed.parameters(), headers, body, known);
+        Map<String, List<String>> parameters = parsed.parameters();
+        List<String> variables = at.names();
+        Optional<String> inQuery = variables.equals(List.of(Route.IN_QUERY))
+                ? at.route().variable().filter(parameters::containsKey)
+                : Optional.empty();
+        if (inQuery.isPresent()) {
+            parameters = new LinkedHashMap<>(parameters);
+            variables = Objects.requireNonNull(parameters.remove(inQuery.get()));
+            if (variables.size() > 1) {
+                throw new InvalidArgument(
+                        inQuery.get(), "must be given only once, got " + variables.size() + " values");
+            }
+        }
+        WebRequest web = new WebRequest(request.method().name(), parsed.path(), parameters, headers, body, known);
         Router.check(at.route(), web);
-        HttpCall call = new HttpCall(web, at.names());
+        HttpCall call = new HttpCall(web, variables);
         return at.route().handler().run(call).thenCompose(reply -> outcome(reply, call));
     }
 
@@ -297,7 +335,7 @@ final class Exchange {
     private WebResponse failure(Throwable failure) {
         Throwable cause = Futures.cause(failure);
         if (cause instanceof RegistryException error) {
-            return Problems.of(error).response();
+            return response(Problems.of(error));
         }
         if (cause instanceof Preconditions.Failed failed) {
             return Problems.preconditionFailed(String.valueOf(failed.getMessage()))
@@ -308,6 +346,26 @@ final class Exchange {
         }
         shared.logFailure(request.method() + " " + (target == null ? "" : target.path()), cause);
         return Problems.failed().response();
+    }
+
+    /** Renders a problem in the form that this client can recover from. */
+    private WebResponse response(Problems.Problem problem) {
+        if (problem.isTransient()
+                && followsChanges()
+                && HttpCall.prefersEvents(String.join(",", request.headers().getAll(HttpHeaderNames.ACCEPT)))) {
+            return EventStream.retryLater(problem);
+        }
+        // 401 rejects the Authorization header, and would make a browser forget its login to the proxy.
+        if (problem.status() == 401 && request.headers().contains(Headers.TOKEN)) {
+            return problem.withStatus(403).response();
+        }
+        return problem.response();
+    }
+
+    /** Returns true for a long poll or a request for an event stream. */
+    boolean followsChanges() {
+        return found instanceof Router.Found.At at
+                && (at.route().operation() == Operation.WATCH || at.route().operation() == Operation.CATALOG);
     }
 
     /** Reports the request's latency to the concurrency limit. Runs on the connection's event loop. */

@@ -7,6 +7,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,14 @@ final class Headers {
     static final String TRACE_PARENT = "traceparent";
     static final String AUTHORIZATION = "authorization";
 
+    /** Carries the token if a proxy uses Authorization for its own login. It takes precedence. */
+    static final String TOKEN = "tagbahn-token";
+
     private static final String BEARER = "bearer ";
+
+    /** Headers that reverse proxies commonly add. */
+    private static final List<String> FORWARDING =
+            List.of("forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-prefix", "x-real-ip");
 
     private Headers() {}
 
@@ -40,7 +48,8 @@ final class Headers {
                 .map(text -> Duration.ofMillis(HttpCall.number(DEADLINE, text)));
         Optional<String> caller = named(headers, CALLER);
         Optional<String> trace = named(headers, TRACE_PARENT);
-        Optional<String> token = named(headers, AUTHORIZATION).map(Headers::token);
+        Optional<String> token =
+                named(headers, TOKEN).or(() -> named(headers, AUTHORIZATION).flatMap(Headers::bearer));
         long attempt = Optional.ofNullable(headers.get(ATTEMPT))
                 .map(text -> HttpCall.number(ATTEMPT, text))
                 .orElse(0L);
@@ -55,7 +64,7 @@ final class Headers {
                     switch (e.field()) {
                         case "caller" -> CALLER;
                         case "traceParent" -> TRACE_PARENT;
-                        case "token" -> AUTHORIZATION;
+                        case "token" -> named(headers, TOKEN).isPresent() ? TOKEN : AUTHORIZATION;
                         default -> e.field();
                     });
         }
@@ -65,15 +74,24 @@ final class Headers {
         return Optional.ofNullable(headers.get(name)).filter(text -> !text.isEmpty());
     }
 
-    private static String token(String authorization) {
-        if (authorization.length() <= BEARER.length()
-                || !authorization
-                        .substring(0, BEARER.length())
-                        .toLowerCase(Locale.ROOT)
-                        .equals(BEARER)) {
+    /** Returns the bearer token. Credentials of other schemes, such as Basic, are a proxy's and are ignored. */
+    private static Optional<String> bearer(String authorization) {
+        if (authorization.indexOf(' ') < 0) {
             throw new InvalidArgument(AUTHORIZATION, "must have the form 'Bearer TOKEN'");
         }
-        return authorization.substring(BEARER.length()).strip();
+        return isBearer(authorization)
+                ? Optional.of(authorization.substring(BEARER.length()).strip())
+                : Optional.empty();
+    }
+
+    private static boolean isBearer(String authorization) {
+        return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length());
+    }
+
+    /** Returns true if the headers show that the request came through a proxy. */
+    static boolean showProxy(Map<String, String> headers) {
+        return FORWARDING.stream().anyMatch(headers::containsKey)
+                || named(headers, AUTHORIZATION).filter(text -> !isBearer(text)).isPresent();
     }
 
     private static Criticality criticality(Map<String, String> headers) {

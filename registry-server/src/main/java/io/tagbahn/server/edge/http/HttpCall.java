@@ -5,9 +5,9 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -35,6 +35,11 @@ public record HttpCall(WebRequest request, List<String> pathVariables) {
             throw new InvalidArgument(name, "must be given only once, got " + values.size() + " values");
         }
         return values.stream().findFirst();
+    }
+
+    /** Returns a parameter for which an empty value, as from an unset variable, means absent. */
+    public Optional<String> nonEmpty(String name) {
+        return parameter(name).filter(text -> !text.isEmpty());
     }
 
     public List<String> parameters(String name) {
@@ -92,7 +97,7 @@ public record HttpCall(WebRequest request, List<String> pathVariables) {
 
     /** Parses the {@code near} parameter: {@code region=R,zone=Z,node=N}, where each part is optional. */
     public Optional<Locality> near() {
-        return parameter("near").map(text -> {
+        return nonEmpty("near").map(text -> {
             Optional<String> node = Optional.empty();
             Optional<String> zone = Optional.empty();
             Optional<String> region = Optional.empty();
@@ -116,11 +121,34 @@ public record HttpCall(WebRequest request, List<String> pathVariables) {
         });
     }
 
-    /** Returns true if the client accepts server-sent events. */
+    /** Returns true if the client prefers server-sent events to JSON. */
     public boolean wantsEvents() {
-        return request.header("accept")
-                .filter(accept -> accept.toLowerCase(Locale.ROOT).contains(EVENTS))
-                .isPresent();
+        return prefersEvents(request.header("accept").orElse(""));
+    }
+
+    /** The first listed wins a tie: generated clients list every type of a route, and expect JSON. */
+    static boolean prefersEvents(String accept) {
+        Accepted best = new Accepted(Json.TYPE, 0);
+        for (Accepted each : Accepted.parse(accept)) {
+            if ((each.name().equals(EVENTS) || each.name().equals(Json.TYPE)) && each.quality() > best.quality()) {
+                best = each;
+            }
+        }
+        return best.name().equals(EVENTS);
+    }
+
+    /**
+     * Returns the Location header for a resource that a POST to this path has created. Behind a proxy the reference is
+     * relative, because the path prefix is unknown, and avoids encoded slashes, which proxies decode.
+     */
+    public Map<String, String> location(String id) {
+        String path = request.path();
+        String encoded = PercentEncoding.encoded(id);
+        if (!Headers.showProxy(request.headers())) {
+            return Map.of("location", path + "/" + encoded);
+        }
+        String collection = path.substring(path.lastIndexOf('/') + 1);
+        return Map.of("location", collection + "/" + (id.contains("/") ? Route.IN_QUERY + "?id=" : "") + encoded);
     }
 
     /** Returns the resume token: the Last-Event-ID header, which browsers send on reconnect, or else the parameter. */
@@ -138,42 +166,37 @@ public record HttpCall(WebRequest request, List<String> pathVariables) {
     /** @throws UnsupportedBody if the body is not JSON or is compressed */
     public void requireJson() {
         if (!contentType().equals(Json.TYPE)) {
-            throw new UnsupportedBody(contentType(), Json.TYPE);
+            throw new UnsupportedBody(
+                    "content-type",
+                    "send the header 'Content-Type: " + Json.TYPE + "'; the request has "
+                            + (contentType().isEmpty() ? "none" : "'" + contentType() + "'"));
         }
         Optional<String> encoding = request.header("content-encoding")
                 .filter(text -> !text.isEmpty() && !text.strip().equalsIgnoreCase("identity"));
         if (encoding.isPresent()) {
-            throw new UnsupportedBody(encoding.get(), "an uncompressed body");
+            throw new UnsupportedBody(
+                    "content-encoding",
+                    "send JSON uncompressed; the request has the encoding '" + encoding.get() + "'");
         }
     }
 
     /** Thrown if the route does not accept the body's media type or encoding. */
     static final class UnsupportedBody extends RuntimeException {
 
-        private final String kind;
-        private final String wanted;
+        private final String header;
 
-        UnsupportedBody(String kind, String wanted) {
-            super("expected " + wanted + ", got " + kind, null, false, false);
-            this.kind = kind;
-            this.wanted = wanted;
+        UnsupportedBody(String header, String message) {
+            super(message, null, false, false);
+            this.header = header;
         }
 
         Problems.Problem problem() {
-            return Problems.badType(kind, wanted);
+            return Problems.badType(header, String.valueOf(getMessage()));
         }
     }
 
     /** Returns true if the client accepts the given content encoding. */
     public boolean accepts(String encoding) {
-        for (String each : request.header("accept-encoding").orElse("").split(",", -1)) {
-            List<String> parts = new ArrayList<>(
-                    List.of(each.strip().toLowerCase(Locale.ROOT).split(";", -1)));
-            boolean never = parts.stream().skip(1).anyMatch(part -> part.strip().matches("q=0(\\.0*)?"));
-            if (parts.get(0).strip().equals(encoding) && !never) {
-                return true;
-            }
-        }
-        return false;
+        return Accepted.lists(request.header("accept-encoding").orElse(""), encoding);
     }
 }

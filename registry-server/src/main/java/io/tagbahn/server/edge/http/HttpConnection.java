@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -81,6 +82,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean keepAlive;
     private boolean reading;
     private boolean draining;
+
+    /** True once the client has closed its side. It may still be waiting for responses (RFC 9112, section 9.6). */
+    private boolean inputClosed;
     /** True once the first byte of the next request has arrived. */
     private boolean begun;
 
@@ -111,6 +115,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             } catch (SSLException refused) {
                 close("tls-refused");
             }
+        }
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputClosed = true;
+            closeIfInputIsUsedUp();
         }
         at.fireUserEventTriggered(event);
     }
@@ -349,11 +357,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void stream(Exchange of, Exchange.Outcome.Streaming streaming) {
         releaseBody();
-        boolean chunked = !of.isHttp10();
+        // Even the last, empty chunk would be a body, which a response to HEAD must not have.
+        boolean chunked = !of.isHttp10() && !of.isHead();
         keepAlive &= chunked;
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         headers(head, of, Map.of("x-accel-buffering", "no"));
-        head.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpCall.EVENTS + "; charset=utf-8");
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, EventStream.TYPE);
         if (chunked) {
             head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
@@ -368,6 +377,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             started.end();
         } else {
             started.begin(streaming.first());
+            closeIfInputIsUsedUp();
         }
         flush();
     }
@@ -424,6 +434,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!decoder.isPaused() && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
+        closeIfInputIsUsedUp();
     }
 
     /** Flushes now, unless a read is in progress: channelReadComplete flushes then. */
@@ -458,17 +469,42 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** After a half-close, closes the connection once every complete request has been answered. */
+    private void closeIfInputIsUsedUp() {
+        if (!inputClosed) {
+            return;
+        }
+        if (stream != null) {
+            // A client that has gone looks the same, and would hold the stream until a write fails.
+            stream.end();
+        } else if (state == State.CLOSING || (state != State.ANSWERING && decoder.needsInput())) {
+            state = State.CLOSING;
+            sinceNanos = shared.ticker.getAsLong();
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** Returns true for a long poll whose client has probably gone, if connections are running short. */
+    private boolean isAbandonedPoll() {
+        return inputClosed
+                && state == State.ANSWERING
+                && exchange != null
+                && exchange.followsChanges()
+                && shared.counters.connections.get() > shared.limits.connectionsMax() / 2;
+    }
+
     /** Closes the connection if one of its timeouts has expired. */
     void checkTime(long nowNanos) {
         long forNanos = nowNanos - sinceNanos;
         if (stall.isStalled(channel, nowNanos)) {
             close("stalled-reader");
-        } else if (state == State.CLOSING && forNanos > LINGER_NANOS && channel.isWritable()) {
+        } else if (isAbandonedPoll() || (state == State.CLOSING && forNanos > LINGER_NANOS && channel.isWritable())) {
             channel.close();
         } else if (state == State.HEAD
                 && begun
                 && forNanos > shared.limits.headTimeout().toNanos()) {
-            timeOut("request headers were not received within " + shared.limits.headTimeout());
+            timeOut("request headers were not received within "
+                    + shared.limits.headTimeout().toMillis() + " ms");
         } else if (state == State.HEAD
                 && !begun
                 && forNanos > shared.limits.idleTimeout().toNanos()) {

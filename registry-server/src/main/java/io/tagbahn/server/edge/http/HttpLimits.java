@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.http;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The limits and timeouts of the HTTP port.
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param idleTimeout how long an idle connection is kept
  * @param localNamesOnly true to require localhost or an IP address in the Host header, even if the port is not bound to
  *     loopback
+ * @param allowedHosts further names that the Host header may have, in lower case
  */
 public record HttpLimits(
         int connectionsMax,
@@ -26,7 +28,8 @@ public record HttpLimits(
         Duration headTimeout,
         Duration stalledTimeout,
         Duration idleTimeout,
-        boolean localNamesOnly) {
+        boolean localNamesOnly,
+        List<String> allowedHosts) {
 
     public HttpLimits {
         if (connectionsMax < 1 || headBytesMax < 1 || bodyBytesMax < 0) {
@@ -46,6 +49,7 @@ public record HttpLimits(
                 headTimeout,
                 stalledTimeout,
                 idleTimeout,
-                localNamesOnly);
+                localNamesOnly,
+                allowedHosts);
     }
 }

@@ -57,6 +57,7 @@ public final class HttpServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(connections.acceptHandler())
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 // One read per turn, so that a client that keeps sending cannot starve others on its loop.
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,

@@ -44,7 +44,7 @@ public final class Json {
         void write(JsonGenerator json) throws IOException;
     }
 
-    static ByteBuffer bytes(Part part) {
+    public static ByteBuffer bytes(Part part) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
             part.write(json);

@@ -78,6 +78,15 @@ public final class Problems {
             return new Problem(status, name, title, detail, field, signal, retryAfter, OptionalLong.of(generation));
         }
 
+        Problem withStatus(int newStatus) {
+            return new Problem(newStatus, name, title, detail, field, signal, retryAfter, current);
+        }
+
+        /** Returns true if the same request may succeed later. */
+        boolean isTransient() {
+            return (status == 429 || status == 503 || status == 504) && !signal.equals(Optional.of(Signal.STOP));
+        }
+
         WebResponse response() {
             return response(Map.of());
         }
@@ -175,13 +184,8 @@ public final class Problems {
         return Problem.of(500, "failed", "Internal error", "see the node's log for details");
     }
 
-    static Problem noPath(String path) {
-        return Problem.of(
-                404,
-                "no-such-path",
-                "Unknown path",
-                "no route matches " + path
-                        + "; encode a slash in an id or IRI as %2F. See /v1/openapi.json for all paths");
+    static Problem noPath(String path, String advice) {
+        return Problem.of(404, "no-such-path", "Unknown path", "no route matches " + path + "; " + advice);
     }
 
     static Problem noMethod(String method, String path) {
@@ -194,7 +198,7 @@ public final class Problems {
                 "misdirected",
                 "Misdirected request",
                 "this port serves local clients only and does not accept the host name '" + host
-                        + "'; use localhost or an IP address, or set http.listen to a non-loopback address");
+                        + "'; use localhost or an IP address, or add the name to http.allowed-hosts");
     }
 
     static Problem preconditionFailed(String detail) {
@@ -205,13 +209,9 @@ public final class Problems {
         return Problem.of(413, "body-too-large", "Request body too large", "the limit is " + most + " bytes");
     }
 
-    static Problem badType(String type, String wanted) {
-        return Problem.of(
-                        415,
-                        "unsupported-media-type",
-                        "Unsupported media type",
-                        "expected " + wanted + ", got " + (type.isEmpty() ? "no content type" : "'" + type + "'"))
-                .at("content-type");
+    static Problem badType(String header, String detail) {
+        return Problem.of(415, "unsupported-media-type", "Unsupported media type", detail)
+                .at(header);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -55,6 +56,20 @@ final class RequestDecoder extends HttpRequestDecoder {
         if (!paused) {
             super.decode(context, in, out);
         }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof ChannelInputShutdownEvent) {
+            context.fireUserEventTriggered(event); // the superclass would discard the pipelined requests
+        } else {
+            super.userEventTriggered(context, event);
+        }
+    }
+
+    /** Returns true if all input has been decoded, except perhaps an incomplete request. */
+    boolean needsInput() {
+        return !paused && !decoding;
     }
 
     /** Rejects Content-Length combined with chunked encoding, which enables request smuggling. */

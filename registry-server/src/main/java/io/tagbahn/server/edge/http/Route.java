@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.http;
 
 import io.tagbahn.server.edge.Operation;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -16,6 +17,12 @@ import java.util.concurrent.CompletionStage;
  */
 public record Route(String method, String template, Set<String> parameters, Operation operation, Handler handler) {
 
+    /**
+     * The value of a path variable that is given as a query parameter instead. Proxies decode {@code %2F} in paths and
+     * clients remove dot segments, but both leave the query alone.
+     */
+    static final String IN_QUERY = "-";
+
     /** Handles the requests of a route. Must not block. */
     @FunctionalInterface
     public interface Handler {
@@ -25,6 +32,12 @@ public record Route(String method, String template, Set<String> parameters, Oper
 
     List<String> segments() {
         return List.of(template.substring(1).split("/", -1));
+    }
+
+    /** Returns the name of the first path variable. */
+    Optional<String> variable() {
+        int start = template.indexOf('{');
+        return start < 0 ? Optional.empty() : Optional.of(template.substring(start + 1, template.indexOf('}')));
     }
 
     boolean accepts(String parameter) {

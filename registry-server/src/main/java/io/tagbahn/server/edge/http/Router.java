@@ -91,6 +91,13 @@ public final class Router {
         return allowed.isEmpty() ? new Found.NoSuchPath() : new Found.NoSuchMethod(allowed);
     }
 
+    /** Says what to request instead of a target that matches no route. */
+    String advice(RequestTarget target) {
+        List<String> templates = new ArrayList<>(mounted.keySet());
+        all.forEach(route -> templates.add(route.template()));
+        return PathAdvice.of(target.segments(), templates);
+    }
+
     private Optional<WebResource> resourceAt(String path) {
         for (Map.Entry<String, WebResource> each : mounted.entrySet()) {
             if (path.equals(each.getKey()) || path.startsWith(each.getKey() + "/")) {

@@ -6,6 +6,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.edge.http.Accepted;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -89,7 +89,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
                     new WebResponse(405, TEXT_TYPE, ByteBuffer.allocate(0), Map.of("allow", "GET, HEAD")));
         }
         authorizer.accept(request.context());
-        String type = prefersOpenMetrics(request.header("accept").orElse("")) ? OPEN_METRICS_TYPE : TEXT_TYPE;
+        String type = Accepted.lists(request.header("accept").orElse(""), OPEN_METRICS) ? OPEN_METRICS_TYPE : TEXT_TYPE;
         CompletableFuture<?> fresh = refresh.get()
                 .handle((known, error) -> true)
                 .toCompletableFuture()
@@ -128,17 +128,6 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         synchronized ByteBuffer written() {
             return ByteBuffer.wrap(buf, 0, count);
         }
-    }
-
-    /** Returns true if an Accept header (RFC 9110, section 12.5.1) lists OpenMetrics with a quality above 0. */
-    private static boolean prefersOpenMetrics(String accepted) {
-        for (String range : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
-            if (range.strip().startsWith(OPEN_METRICS)
-                    && !range.replace(" ", "").matches(".*;q=0(\\.0*)?(;.*)?")) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override

@@ -51,10 +51,10 @@ record InstanceFilter(
             }
         }
         return new InstanceFilter(
-                call.parameter("zone"),
-                call.parameter("region"),
-                call.parameter("node"),
-                call.parameter("status").map(text -> status("status", text)),
+                call.nonEmpty("zone"),
+                call.nonEmpty("region"),
+                call.nonEmpty("node"),
+                call.nonEmpty("status").map(text -> status("status", text)),
                 metadata,
                 call.near());
     }
@@ -66,6 +66,10 @@ record InstanceFilter(
         } catch (IllegalArgumentException e) {
             throw new InvalidArgument(field, "must be one of up, draining, out-of-service, got '" + text + "'");
         }
+    }
+
+    InstanceStatus statusOrUp() {
+        return status.orElse(InstanceStatus.UP);
     }
 
     boolean accepts(Instance instance) {

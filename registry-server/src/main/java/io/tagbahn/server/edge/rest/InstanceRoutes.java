@@ -15,11 +15,9 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
-import io.tagbahn.server.edge.http.PercentEncoding;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.DiscoverResult;
-import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.PeersByTag;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsPage;
@@ -45,12 +43,12 @@ final class InstanceRoutes {
     private static final String INSTANCE = INSTANCES + "/{id}";
 
     private final RegistryService registry;
-    private final DiscoveryService discovery;
+    private final InstanceSearch search;
     private final RegistrationsService registrations;
 
     InstanceRoutes(Services services) {
         this.registry = services.registry();
-        this.discovery = services.discovery();
+        this.search = new InstanceSearch(services.discovery(), services.registrations());
         this.registrations = services.registrations();
     }
 
@@ -89,10 +87,7 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> registerNew(HttpCall call) {
         RegisterRequest request = request(call, Optional.empty());
-        Map<String, String> location = Map.of(
-                "location",
-                INSTANCES + "/"
-                        + PercentEncoding.encoded(request.instance().id().value()));
+        Map<String, String> location = call.location(request.instance().id().value());
         return registry.register(request, call.context())
                 .thenApply(grant ->
                         HttpReply.of(() -> Json.response(201, json -> JsonViews.grant(json, grant), location)));
@@ -180,7 +175,7 @@ final class InstanceRoutes {
         Set<String> tags =
                 call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
         return registrations
-                .registrations(call.parameter("cursor"), call.integer("limit"), call.context())
+                .registrations(call.nonEmpty("cursor"), call.integer("limit"), call.context())
                 .thenApply(page -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
@@ -221,10 +216,10 @@ final class InstanceRoutes {
     private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
         List<String> tags = call.parameters("tag");
-        CompletionStage<DiscoverResult> found = discovery.discover(call.pathVariable(), call.context());
+        CompletionStage<DiscoverResult> found =
+                search.byService(call.pathVariable(), filter.statusOrUp(), call.context());
         if (!tags.isEmpty()) {
-            found = found.thenCompose(peers -> discovery
-                    .tagDiscover(tags, call.context())
+            found = found.thenCompose(peers -> search.byTags(tags, filter.statusOrUp(), call.context())
                     .exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), DegradedReason.NONE)))
                     .thenApply(tagged -> intersection(peers, tagged, tags)));
         }
@@ -264,8 +259,7 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> lookup(HttpCall call, List<String> tags) {
         InstanceFilter filter = InstanceFilter.of(call);
-        return discovery
-                .tagDiscover(tags, call.context())
+        return search.byTags(tags, filter.statusOrUp(), call.context())
                 .thenApply(found -> HttpReply.json(json -> {
                     Map<String, List<InstanceView>> filtered = new LinkedHashMap<>();
                     found.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.Json;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonReader {
 
-    private static final String BODY = "body";
+    static final String BODY = "body";
 
     private final JsonParser parser;
 
@@ -69,19 +70,13 @@ final class JsonReader {
                 }
                 return read;
             } catch (JacksonException e) {
-                throw new InvalidArgument(reader.path(), describe(e));
+                throw JsonErrors.of(e, reader.path());
             }
+        } catch (CharConversionException e) {
+            throw new InvalidArgument(BODY, JsonErrors.NOT_UTF8);
         } catch (IOException e) {
             throw new UncheckedIOException(e); // cannot happen with an in-memory body
         }
-    }
-
-    private static String describe(JacksonException e) {
-        String where = e.getLocation() == null
-                ? ""
-                : " (line " + e.getLocation().getLineNr() + ", column "
-                        + e.getLocation().getColumnNr() + ")";
-        return e.getOriginalMessage() + where;
     }
 
     /** Returns the path of the current value, for error messages. */

@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -14,19 +13,16 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.DiscoverResult;
 import io.tagbahn.server.service.DiscoveryService;
-import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistrationsService;
 import io.tagbahn.server.store.InstanceView;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -35,15 +31,10 @@ final class PrometheusSdRoutes {
 
     private static final String META = "__meta_tagbahn_";
 
-    /** The maximum number of registration pages read for one response. */
-    private static final int PAGES_MAX = 100;
-
-    private final DiscoveryService discovery;
-    private final RegistrationsService registrations;
+    private final InstanceSearch search;
 
     PrometheusSdRoutes(DiscoveryService discovery, RegistrationsService registrations) {
-        this.discovery = discovery;
-        this.registrations = registrations;
+        this.search = new InstanceSearch(discovery, registrations);
     }
 
     List<Route> routes() {
@@ -58,7 +49,7 @@ final class PrometheusSdRoutes {
     private CompletionStage<HttpReply> targets(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
         Optional<String> port = call.parameter("port");
-        return instances(call)
+        return instances(call, filter.statusOrUp())
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartArray();
                     for (Instance instance : filter.ordered(found, Function.identity())) {
@@ -70,20 +61,18 @@ final class PrometheusSdRoutes {
                 }));
     }
 
-    private CompletionStage<List<Instance>> instances(HttpCall call) {
+    private CompletionStage<List<Instance>> instances(HttpCall call, InstanceStatus status) {
         List<String> tags = call.parameters("tag");
         Optional<String> service = call.parameter("service");
         if (service.isPresent() && !tags.isEmpty()) {
             throw new InvalidArgument("tag", "give either service or tag, not both");
         }
         if (service.isPresent()) {
-            return orNone(discovery.discover(service.get(), call.context()).thenApply(found -> {
-                checkComplete(found);
-                return instances(found.peers());
-            }));
+            return orNone(
+                    search.byService(service.get(), status, call.context()).thenApply(PrometheusSdRoutes::complete));
         }
         if (!tags.isEmpty()) {
-            return orNone(discovery.tagDiscover(tags, call.context()).thenApply(found -> {
+            return orNone(search.byTags(tags, status, call.context()).thenApply(found -> {
                 checkComplete(found);
                 Map<String, Instance> byId = new LinkedHashMap<>();
                 found.peers()
@@ -93,7 +82,12 @@ final class PrometheusSdRoutes {
                 return List.copyOf(byId.values());
             }));
         }
-        return all(Optional.empty(), PAGES_MAX, new ArrayList<>(), call.context());
+        return search.all(status, call.context()).thenApply(PrometheusSdRoutes::complete);
+    }
+
+    private static List<Instance> complete(DiscoverResult found) {
+        checkComplete(found);
+        return instances(found.peers());
     }
 
     private static List<Instance> instances(List<InstanceView> peers) {
@@ -114,25 +108,6 @@ final class PrometheusSdRoutes {
     /** Maps "no instances" to an empty list. After an error, Prometheus would keep its old targets. */
     private static CompletionStage<List<Instance>> orNone(CompletionStage<List<Instance>> found) {
         return found.exceptionally(Problems.ifNoPeers(List.of()));
-    }
-
-    private CompletionStage<List<Instance>> all(
-            Optional<String> cursor, int pagesLeft, List<Instance> soFar, CallContext context) {
-        return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
-            checkComplete(page);
-            if (page.nextCursor().isPresent() && pagesLeft == 1) {
-                throw new InvalidArgument(
-                        "service", "too many registrations for one response; filter by service or tag");
-            }
-            for (RegistrationView each : page.registrations()) {
-                if (each.status() == InstanceStatus.UP) {
-                    soFar.add(each.instance());
-                }
-            }
-            return page.nextCursor().isEmpty()
-                    ? CompletableFuture.completedFuture(soFar)
-                    : all(page.nextCursor(), pagesLeft - 1, soFar, context);
-        });
     }
 
     private static void target(JsonGenerator json, Instance instance, Optional<String> port) throws IOException {

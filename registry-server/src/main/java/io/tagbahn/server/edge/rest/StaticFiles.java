@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves static files from the class path, loaded once. Only the files listed in {@code files.txt} are served: one per
- * line, relative to that file's folder. {@code index.html} is also served at {@code /}, so it must use absolute paths.
+ * line, relative to that file's folder. {@code index.html} is also served at {@code /}. Its links must start with {@code ./}, so that they work under any path prefix.
  */
 final class StaticFiles {
 
@@ -89,11 +89,18 @@ final class StaticFiles {
         files.forEach((name, bytes) -> {
             routes.add(route(FOLDER + name, name, bytes));
             if (name.equals(FIRST)) {
-                routes.add(route("/", name, bytes));
+                routes.add(route("/", name, linkedFromRoot(bytes)));
                 routes.add(route(FOLDER, name, bytes));
             }
         });
         return routes;
+    }
+
+    private static ByteBuffer linkedFromRoot(ByteBuffer page) {
+        String html = StandardCharsets.UTF_8.decode(page.duplicate()).toString();
+        return StandardCharsets.UTF_8
+                .encode(html.replace("=\"./", "=\"." + FOLDER))
+                .asReadOnlyBuffer();
     }
 
     private static Route route(String path, String name, ByteBuffer bytes) {

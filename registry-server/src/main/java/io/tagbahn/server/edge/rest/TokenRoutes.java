@@ -12,7 +12,6 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
-import io.tagbahn.server.edge.http.PercentEncoding;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.AccessService;
 import java.io.IOException;
@@ -67,10 +66,7 @@ final class TokenRoutes {
                             JsonViews.texts(json, "warnings", created.warnings());
                             json.writeEndObject();
                         },
-                        Map.of(
-                                "location",
-                                TOKENS + "/"
-                                        + PercentEncoding.encoded(created.info().id())))));
+                        call.location(created.info().id()))));
     }
 
     private CompletionStage<HttpReply> revoke(HttpCall call) {

@@ -26,7 +26,6 @@ import org.apache.jena.sparql.expr.ExprTripleTerm;
 import org.apache.jena.sparql.expr.ExprVisitorBase;
 import org.apache.jena.sparql.expr.aggregate.AggCustom;
 import org.apache.jena.vocabulary.XSD;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a query and rejects features that could reach outside its dataset, such as SERVICE and extension functions.
@@ -58,7 +57,7 @@ final class CheckedQuery {
         try {
             query = QueryFactory.create(text, "urn:tagbahn:", Syntax.syntaxSPARQL_11);
         } catch (ARQException e) {
-            throw new InvalidArgument("query", oneLine(e.getMessage()));
+            throw new InvalidArgument("query", QueryErrors.describe(e));
         } catch (StackOverflowError e) {
             throw tooDeep();
         }
@@ -73,12 +72,6 @@ final class CheckedQuery {
 
     static InvalidArgument tooDeep() {
         return new InvalidArgument("query", "is nested too deeply");
-    }
-
-    private static String oneLine(@Nullable String message) {
-        return message == null
-                ? "is not a valid SPARQL 1.1 query"
-                : message.strip().replaceAll("\\s+", " ");
     }
 
     private static void check(Op algebra) {

@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
+import org.apache.jena.irix.IRIException;
 import org.apache.jena.query.ARQ;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.riot.RDFWriter;
+import org.apache.jena.shared.InvalidPropertyURIException;
 import org.apache.jena.sparql.ARQConstants;
 import org.apache.jena.sparql.algebra.optimize.Optimize;
 import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
@@ -121,7 +124,12 @@ final class QueryRun {
         } else {
             Graph graph = query.isConstructType() ? constructed() : described();
             graph.getPrefixMapping().setNsPrefixes(query.getPrefixMapping());
-            RDFWriter.source(graph).format(format.graph()).output(out);
+            try {
+                RDFWriter.source(graph).format(format.graph()).output(out);
+            } catch (InvalidPropertyURIException | IRIException e) {
+                throw new InvalidArgument(
+                        "accept", "the result has an IRI that RDF/XML cannot express; ask for text/turtle instead");
+            }
         }
         return new WebResponse(200, format.contentType(), out.buffer(), headers.get());
     }
@@ -149,7 +157,7 @@ final class QueryRun {
 
     private RowSet limited(RowSet rows) {
         List<Var> variables = rows.getResultVars();
-        Iterator<Binding> counted = new Limited<>(rows);
+        Iterator<Binding> counted = Iter.map(new Limited<>(rows), row -> SafeTerms.of(row, format));
         return RowSetStream.create(variables, counted);
     }
 
@@ -158,7 +166,7 @@ final class QueryRun {
         try (QueryExec execution = execution(query)) {
             Iterator<Triple> triples = new Limited<>(execution.constructTriples());
             while (triples.hasNext()) {
-                graph.add(triples.next());
+                graph.add(SafeTerms.of(triples.next(), format));
             }
         }
         return graph;
@@ -193,7 +201,7 @@ final class QueryRun {
             while (description.hasNext()) {
                 budget.step();
                 checkRows(++count[0]);
-                graph.add(description.next());
+                graph.add(SafeTerms.of(description.next(), format));
             }
         }
         return graph;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.server.edge.http.Accepted;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.apache.jena.riot.Lang;
 import org.apache.jena.riot.RDFFormat;
@@ -73,26 +73,14 @@ enum ResultFormat {
     private double quality(String accept) {
         double quality = 0;
         int closest = 0;
-        for (String range : accept.split(",", -1)) {
-            String[] parts = range.split(";", -1);
-            int close = specificity(parts[0].strip().toLowerCase(Locale.ROOT));
+        for (Accepted range : Accepted.parse(accept)) {
+            int close = specificity(range.name());
             if (close > closest) {
                 closest = close;
-                quality = quality(parts);
+                quality = range.quality();
             }
         }
         return quality;
-    }
-
-    private static double quality(String[] parts) {
-        for (int i = 1; i < parts.length; i++) {
-            String part = parts[i].strip();
-            if (part.startsWith("q=") || part.startsWith("Q=")) {
-                String number = part.substring(2).strip();
-                return number.matches("0(\\.\\d{0,3})?|1(\\.0{0,3})?") ? Double.parseDouble(number) : 0;
-            }
-        }
-        return 1;
     }
 
     /** Returns how specifically a media range matches this format, or 0 if it does not match. */

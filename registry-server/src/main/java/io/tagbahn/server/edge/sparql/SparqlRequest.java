@@ -51,7 +51,7 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
      * @throws InvalidArgument with field {@code query}
      */
     static SparqlRequest of(WebRequest request, int queryBytesMax) throws Unsupported {
-        Map<String, List<String>> parameters = parameters(request);
+        Map<String, List<String>> parameters = withoutEmptyValues(parameters(request));
         if (parameters.containsKey("update")) {
             throw new InvalidArgument(
                     "update", "SPARQL is read-only; use the registration and ontology APIs to make changes");
@@ -70,7 +70,16 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
                 query,
                 List.copyOf(parameters.getOrDefault("default-graph-uri", List.of())),
                 List.copyOf(parameters.getOrDefault("named-graph-uri", List.of())),
-                request.header("accept").orElse("*/*"));
+                request.header("accept").filter(accept -> !accept.isEmpty()).orElse("*/*"));
+    }
+
+    /** Forms send every field, filled in or not. */
+    private static Map<String, List<String>> withoutEmptyValues(Map<String, List<String>> parameters) {
+        Map<String, List<String>> filled = new LinkedHashMap<>();
+        parameters.forEach((name, values) -> filled.put(
+                name, values.stream().filter(value -> !value.isBlank()).toList()));
+        filled.values().removeIf(List::isEmpty);
+        return filled;
     }
 
     private static Map<String, List<String>> parameters(WebRequest request) throws Unsupported {
@@ -96,7 +105,10 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
             }
             case UPDATE -> throw new InvalidArgument("update", "SPARQL is read-only");
             default ->
-                throw new Unsupported(415, "content type must be " + FORM + " or " + QUERY + ", got '" + bare + "'");
+                throw new Unsupported(
+                        415,
+                        "send the header 'Content-Type: " + QUERY + "' or 'Content-Type: " + FORM
+                                + "'; the request has " + (bare.isEmpty() ? "none" : "'" + bare + "'"));
         }
         return all;
     }

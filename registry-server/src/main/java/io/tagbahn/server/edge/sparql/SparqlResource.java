@@ -11,13 +11,13 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Jena;
+import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.Services;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -201,9 +201,13 @@ public final class SparqlResource implements WebResource, AutoCloseable {
 
     /** Builds a problem response (RFC 9457) for an HTTP-level error. */
     private static WebResponse problem(int status, String detail) {
-        String text = "{\"type\":\"about:blank\",\"status\":" + status + ",\"detail\":\""
-                + detail.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
-        ByteBuffer body = StandardCharsets.UTF_8.encode(text);
+        ByteBuffer body = Json.bytes(json -> {
+            json.writeStartObject();
+            json.writeStringField("type", "about:blank");
+            json.writeNumberField("status", status);
+            json.writeStringField("detail", detail);
+            json.writeEndObject();
+        });
         return new WebResponse(
                 status,
                 "application/problem+json",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
+import io.tagbahn.model.Host;
 import io.tagbahn.server.edge.http.HttpLimits;
 import io.tagbahn.server.node.ListenAddress;
 import java.time.Duration;
@@ -63,6 +64,13 @@ public final class HttpSettings {
             "Accepts only `localhost` and IP addresses as `Host`, to prevent DNS rebinding. Always on for"
                     + " loopback.");
 
+    public static final Setting<List<String>> ALLOWED_HOSTS = Setting.list(
+            "http.allowed-hosts",
+            "",
+            64,
+            name -> Host.parse(name).toString(),
+            "Up to 64 further names to accept as `Host` where only local names are, such as a reverse proxy's.");
+
     static final List<Setting<?>> ALL = List.of(
             LISTEN,
             THREADS,
@@ -74,7 +82,8 @@ public final class HttpSettings {
             HEAD_TIMEOUT,
             STALLED_TIMEOUT,
             IDLE_TIMEOUT,
-            LOCAL_NAMES_ONLY);
+            LOCAL_NAMES_ONLY,
+            ALLOWED_HOSTS);
 
     private HttpSettings() {}
 
@@ -88,6 +97,7 @@ public final class HttpSettings {
                 settings.get(HEAD_TIMEOUT),
                 settings.get(STALLED_TIMEOUT),
                 settings.get(IDLE_TIMEOUT),
-                settings.get(LOCAL_NAMES_ONLY));
+                settings.get(LOCAL_NAMES_ONLY),
+                settings.get(ALLOWED_HOSTS));
     }
 }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,7 +71,7 @@ final class JsonReaderTest {
                 "''|body",
                 "{}x|body",
                 "{'service':'s','host':'h','port':1} {}|body",
-                "{'service':'s'|service"
+                "{'service':'s'|body"
             })
     void errorNamesTheJsonPath(String text, String field) {
         assertThat(refusal(text).field()).isEqualTo(field);
@@ -79,10 +81,51 @@ final class JsonReaderTest {
     void nestingIsBoundedAndInvalidJsonIsRejected() {
         assertThat(refusal("{'metadata':" + "[".repeat(100_000)).reason()).isNotEmpty();
         assertThat(refusal("").field()).isEqualTo("body");
-        assertThat(refusal("{'service':NaN}").reason()).isNotEmpty();
-        assertThat(refusal("{service:1}").reason()).isNotEmpty();
-        assertThat(refusal("{'a':1,}").reason()).isNotEmpty();
-        assertThat(refusal("/**/{}").reason()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "{'port':1,}|line 1, column 11: remove the comma before '}'",
+                "{'tags':['a',]}|remove the comma before ']'",
+                "{'port':1 'host':'h'}|a comma is missing",
+                "{'port' 1}|a colon is missing",
+                "{'host':'h|ends before",
+                "{'tags':['a'}|closing bracket",
+                "{port:1}|double quotes",
+                "/**/{}|comments are not allowed",
+                "{'port':NaN}|expected a string",
+                "{'port':08}|invalid number",
+                "{'host':'C:\\data'}|write a backslash as \\\\",
+                "service=books&port=80|expected a string"
+            })
+    void syntaxErrorNamesTheMistakeAndBlamesNoField(String text, String advice) {
+        assertThat(refusal(text).field()).isEqualTo("body");
+        assertThat(refusal(text).reason()).startsWith("invalid JSON at line 1").contains(advice);
+    }
+
+    @Test
+    void damagedBodiesAreReadOrRejectedWithoutTheParsersWords() {
+        long seed = 21;
+        SplittableRandom random = new SplittableRandom(seed);
+        byte[] pieces = "{}[],:\"'\\/-.e09tN \n\0".getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < 20_000; i++) {
+            ByteBuffer body = bytes("{'service':'s','host':'h','port':1,'tags':['t'],'metadata':{'k':'v'}}");
+            for (int k = random.nextInt(4); k >= 0; k--) {
+                body.put(
+                        random.nextInt(random.nextBoolean() ? 4 : body.limit()),
+                        random.nextInt(4) == 0 ? (byte) random.nextInt(256) : pieces[random.nextInt(pieces.length)]);
+            }
+            try {
+                InstanceBody.read(body, Optional.empty());
+            } catch (InvalidArgument | InvalidServiceName e) {
+                assertThat(e.getMessage())
+                        .as("seed %d, body %d", seed, i)
+                        .doesNotContain("Feature", "Source:", "Exception", "(code ");
+            }
+        }
     }
 
     @Test

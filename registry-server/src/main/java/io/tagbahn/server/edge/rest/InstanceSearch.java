@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.service.DiscoverResult;
+import io.tagbahn.server.service.DiscoveryService;
+import io.tagbahn.server.service.PeersByTag;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Finds instances in a given status. The index has only those that are up, so others take a scan of all registrations. */
+final class InstanceSearch {
+
+    /** The maximum number of registration pages read for one response. */
+    private static final int PAGES_MAX = 100;
+
+    /** The maximum number of tags in a scan. Each can return every instance. */
+    private static final int TAGS_MAX = 16;
+
+    private final DiscoveryService discovery;
+    private final RegistrationsService registrations;
+
+    InstanceSearch(DiscoveryService discovery, RegistrationsService registrations) {
+        this.discovery = discovery;
+        this.registrations = registrations;
+    }
+
+    CompletionStage<DiscoverResult> all(InstanceStatus status, CallContext context) {
+        List<InstanceView> found = new ArrayList<>();
+        return scan(status, each -> found.add(view(each)), context)
+                .thenApply(degraded -> new DiscoverResult(found, degraded));
+    }
+
+    CompletionStage<DiscoverResult> byService(String service, InstanceStatus status, CallContext context) {
+        if (status == InstanceStatus.UP) {
+            return discovery.discover(service, context);
+        }
+        ServiceName name = new ServiceName(service);
+        List<InstanceView> found = new ArrayList<>();
+        Consumer<RegistrationView> collector = each -> {
+            if (each.instance().serviceName().equals(name)) {
+                found.add(view(each));
+            }
+        };
+        return scan(status, collector, context).thenApply(degraded -> new DiscoverResult(found, degraded));
+    }
+
+    CompletionStage<PeersByTag> byTags(List<String> tags, InstanceStatus status, CallContext context) {
+        if (status == InstanceStatus.UP) {
+            return discovery.tagDiscover(tags, context);
+        }
+        if (tags.size() > TAGS_MAX) {
+            throw new InvalidArgument(
+                    "tags", "must contain at most " + TAGS_MAX + " tags if status is not up, got " + tags.size());
+        }
+        List<Tag> parsed = Tag.parseAll("tags", tags);
+        Map<String, List<InstanceView>> byEntry = new HashMap<>();
+        parsed.forEach(tag -> byEntry.put(tag.spelling(), new ArrayList<>()));
+        Consumer<RegistrationView> collector = each -> byEntry.forEach((entry, found) -> {
+            if (each.instance().serviceName().value().equals(entry)
+                    || each.tags().contains(entry)) {
+                found.add(view(each));
+            }
+        });
+        return scan(status, collector, context).thenApply(degraded -> {
+            Map<String, List<InstanceView>> found = new LinkedHashMap<>();
+            for (int i = 0; i < tags.size(); i++) {
+                found.put(tags.get(i), byEntry.getOrDefault(parsed.get(i).spelling(), List.of()));
+            }
+            found.values().removeIf(List::isEmpty);
+            return new PeersByTag(found, degraded);
+        });
+    }
+
+    private static InstanceView view(RegistrationView registration) {
+        return new InstanceView(registration.instance().withStatus(registration.status()));
+    }
+
+    private CompletionStage<DegradedReason> scan(
+            InstanceStatus status, Consumer<RegistrationView> collector, CallContext context) {
+        return scan(Optional.empty(), PAGES_MAX, status, collector, context);
+    }
+
+    private CompletionStage<DegradedReason> scan(
+            Optional<String> cursor,
+            int pagesLeft,
+            InstanceStatus status,
+            Consumer<RegistrationView> collector,
+            CallContext context) {
+        return registrations.registrations(cursor, OptionalInt.empty(), context).thenCompose(page -> {
+            if (page.nextCursor().isPresent() && pagesLeft == 1) {
+                throw status == InstanceStatus.UP
+                        ? new InvalidArgument(
+                                "service", "too many registrations for one response; filter by service or tag")
+                        : new InvalidArgument(
+                                "status", "too many registrations to search at once; page through /v1/instances");
+            }
+            page.registrations().stream()
+                    .filter(each -> each.status() == status)
+                    .forEach(collector);
+            return page.nextCursor().isEmpty()
+                    ? CompletableFuture.completedFuture(page.degradedReason())
+                    : scan(page.nextCursor(), pagesLeft - 1, status, collector, context)
+                            .thenApply(page.degradedReason()::worst);
+        });
+    }
+}
