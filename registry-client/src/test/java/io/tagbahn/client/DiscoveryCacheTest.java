@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NoPeersAvailable;
@@ -12,6 +13,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.thrift.DiscoveryResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +42,8 @@ class DiscoveryCacheTest {
         client.nodes.forEach(node -> node.hosts = () -> instances);
     }
 
-    private static void degraded(SimulatedClient client, boolean degraded) {
-        client.nodes.forEach(node -> node.degraded = degraded);
+    private static void degraded(SimulatedClient client, DegradedReason reason) {
+        client.nodes.forEach(node -> node.degradedReason = reason);
     }
 
     private static void down(SimulatedClient client, boolean down) {
@@ -164,7 +166,7 @@ class DiscoveryCacheTest {
     void incompleteResultDoesNotReplaceACompleteOne() {
         SimulatedClient client = client(ASKING);
         fill(client);
-        degraded(client, true);
+        degraded(client, DegradedReason.INCOMPLETE);
         hosts(client, 2, 3);
         assertThat(ports(ask(client))).containsExactly(1, 2, 3);
         down(client, true);
@@ -172,10 +174,30 @@ class DiscoveryCacheTest {
     }
 
     @Test
+    void resultThatMayOnlyIncludeDeadInstancesReplacesTheCachedOne() {
+        SimulatedClient client = client(ASKING);
+        fill(client);
+        degraded(client, DegradedReason.EXPIRY_PAUSED);
+        hosts(client, 2, 3);
+        assertThat(ports(ask(client))).containsExactly(2, 3);
+        assertThat(ask(client).join().degradedReason()).isEqualTo(DegradedReason.EXPIRY_PAUSED);
+        down(client, true);
+        assertThat(ports(ask(client))).containsExactly(2, 3);
+        assertThat(ask(client).join().degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    @Test
+    void degradedResultWithoutAReasonMayBeIncomplete() {
+        DiscoveryResult fromOlderNode = new DiscoveryResult(List.of()).setDegraded(true);
+
+        assertThat(ThriftNode.fromWire(fromOlderNode).mayBeIncomplete()).isTrue();
+    }
+
+    @Test
     void incompleteResultWithAllKnownInstancesIsCached() {
         SimulatedClient client = client(ASKING);
         fill(client);
-        degraded(client, true);
+        degraded(client, DegradedReason.INCOMPLETE);
         hosts(client, 1, 2, 3);
         assertThat(ports(ask(client))).containsExactly(1, 2, 3);
         down(client, true);
@@ -186,7 +208,7 @@ class DiscoveryCacheTest {
     void persistentlyIncompleteResultsAreEventuallyAccepted() {
         SimulatedClient client = client(ASKING);
         fill(client);
-        degraded(client, true);
+        degraded(client, DegradedReason.INCOMPLETE);
         hosts(client, 2);
         assertThat(ports(ask(client))).containsExactly(1, 2);
         client.timer.run(ASKING.refillTime());

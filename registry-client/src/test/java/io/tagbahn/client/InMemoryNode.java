@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -55,7 +57,7 @@ final class InMemoryNode implements RegistryNode {
     /** The instances returned for every name. */
     Supplier<List<Instance>> hosts = List::of;
 
-    boolean degraded;
+    DegradedReason degradedReason = DegradedReason.NONE;
     /** The number of lookups received. */
     int lookups;
     /** The members that the node reports. */
@@ -111,7 +113,7 @@ final class InMemoryNode implements RegistryNode {
             if (found.isEmpty()) {
                 throw new NoPeersAvailable("nobody is called so", name.value());
             }
-            return new ServicePeers(found, degraded);
+            return new ServicePeers(found, degradedReason, Freshness.NOW);
         });
     }
 

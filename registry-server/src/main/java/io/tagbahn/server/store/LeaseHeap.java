@@ -2,6 +2,7 @@
 package io.tagbahn.server.store;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -58,22 +59,43 @@ final class LeaseHeap {
         }
     }
 
+    boolean contains(StoredInstance instance) {
+        return instance.leasePosition() < size && heap[instance.leasePosition()] == instance;
+    }
+
+    /** Returns whether a lease expired at or before {@code nowNanos}. If so, it is first in the heap afterwards. */
+    boolean hasExpired(long nowNanos) {
+        while (size > 0 && at(0).dueNanos() - nowNanos <= 0) {
+            StoredInstance first = at(0);
+            if (first.expiresNanos() - first.dueNanos() <= 0) {
+                return true;
+            }
+            first.dueNanos(first.expiresNanos());
+            siftDown(0, first);
+        }
+        return false;
+    }
+
     /** Removes and returns the instance whose lease expired first, if it expired at or before {@code nowNanos}. */
     Optional<StoredInstance> poll(long nowNanos) {
-        while (size > 0) {
-            StoredInstance first = at(0);
-            if (first.dueNanos() - nowNanos > 0) {
-                return Optional.empty();
-            }
-            if (first.expiresNanos() - first.dueNanos() > 0) {
-                first.dueNanos(first.expiresNanos());
-                siftDown(0, first);
-            } else {
-                remove(first);
-                return Optional.of(first);
-            }
+        return hasExpired(nowNanos) ? pollFirst() : Optional.empty();
+    }
+
+    /** Removes and returns the instance that is due first, whatever the time. */
+    Optional<StoredInstance> pollFirst() {
+        if (size == 0) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        StoredInstance first = at(0);
+        remove(first);
+        return Optional.of(first);
+    }
+
+    /** Adds every {@code stride}th lease to a sample. */
+    void sample(int stride, List<StoredInstance> sample) {
+        for (int position = stride / 2; position < size; position += stride) {
+            sample.add(at(position));
+        }
     }
 
     private StoredInstance at(int position) {

@@ -2,19 +2,32 @@
 package io.tagbahn.server.store;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The leases of a node, including expired ones that {@link SelfPreservation} retains. */
+/**
+ * The leases of a node, including lapsed ones that {@link SelfPreservation} retains.
+ *
+ * <p>Each heartbeat entitles a lease to one hold, counted from its expiry. The short extensions that homes give each
+ * other during a pause do not move the end of the hold, or the homes would keep a dead instance alive in turns.
+ */
 final class LeaseTable {
 
-    private final LeaseHeap leases = new LeaseHeap();
+    /** A census looks at no more leases than this, so that its cost does not grow with the node. */
+    static final int SAMPLE_MAX = 1_024;
+
+    /** Retaining a lease is about this many times cheaper than expiring it. */
+    private static final int RETAINED_PER_EXPIRED = 20;
+
+    private final LeaseHeap running = new LeaseHeap();
+    /** Lapsed leases, ordered by the end of their hold. */
+    private final LeaseHeap retained = new LeaseHeap();
+    /** Leases that are in neither heap, because they are about to be removed or extended. */
     private final Set<StoredInstance> lapsed = new LinkedHashSet<>();
+
     private final SelfPreservation preservation;
-    private volatile boolean expiryPaused;
 
     LeaseTable(SelfPreservationConfig config) {
         this.preservation = new SelfPreservation(config);
@@ -22,56 +35,109 @@ final class LeaseTable {
 
     /** Returns whether self-preservation has paused expiry. Thread-safe. */
     boolean isExpiryPaused() {
-        return expiryPaused;
+        return preservation.isPaused();
+    }
+
+    Optional<ExpiryPause> expiryPause() {
+        return preservation.pause();
     }
 
     int size() {
-        return leases.size() + lapsed.size();
+        return running.size() + retained.size() + lapsed.size();
     }
 
-    void add(StoredInstance instance, long expiresNanos) {
-        leases.add(instance, expiresNanos);
+    void add(StoredInstance instance, long expiresNanos, long nowNanos) {
+        running.add(instance, expiresNanos);
+        instance.grantedNanos(nowNanos);
+        resetHold(instance);
     }
 
+    /** Sets the expiry time after a heartbeat, a registration or a copy from another home. */
     void renew(StoredInstance instance, long expiresNanos, long nowNanos) {
-        if (lapsed.remove(instance)) {
-            leases.add(instance, expiresNanos);
-            preservation.renewed(nowNanos);
-        } else {
-            leases.renew(instance, expiresNanos);
+        extend(instance, expiresNanos);
+        if (!LeaseCensus.isSilent(instance, nowNanos)) {
+            resetHold(instance);
         }
+    }
+
+    /** Sets the expiry time without any sign of life from the instance. */
+    void extend(StoredInstance instance, long expiresNanos) {
+        if (running.contains(instance)) {
+            running.renew(instance, expiresNanos);
+        } else {
+            remove(instance);
+            running.add(instance, expiresNanos);
+        }
+    }
+
+    private void resetHold(StoredInstance instance) {
+        instance.holdEndsNanos(instance.expiresNanos() + preservation.holdNanos(instance.leaseNanos()));
     }
 
     void remove(StoredInstance instance) {
         if (!lapsed.remove(instance)) {
-            leases.remove(instance);
+            (retained.contains(instance) ? retained : running).remove(instance);
         }
     }
 
+    /** Returns the time for which this node promises to keep a lease: during a pause, up to one heartbeat interval. */
+    long promisedNanos(StoredInstance instance, long nowNanos) {
+        long intervalNanos = instance.leaseNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
+        long heldNanos = isExpiryPaused() ? Math.min(intervalNanos, instance.holdEndsNanos() - nowNanos) : 0;
+        return Math.max(0, Math.max(heldNanos, instance.expiresNanos() - nowNanos));
+    }
+
     /**
-     * Returns the instances to expire now. Their leases stay in the table until they are {@linkplain #remove removed}.
+     * Returns up to {@code max} instances to expire now. The caller must {@linkplain #remove remove} or
+     * {@linkplain #extend extend} their leases.
      */
     List<StoredInstance> due(int max, long nowNanos) {
-        int ended = 0;
-        for (int polled = 0; polled < max; polled++) {
-            Optional<StoredInstance> next = leases.poll(nowNanos);
+        // A new pause cannot start until the leases of the previous one have been released.
+        if (isExpiryPaused() || (retained.size() == 0 && running.hasExpired(nowNanos))) {
+            preservation.update(census(nowNanos), nowNanos);
+        }
+        List<StoredInstance> due = new ArrayList<>();
+        release(due, max, nowNanos);
+        for (int i = 0; i < RETAINED_PER_EXPIRED * max && due.size() < max; i++) {
+            Optional<StoredInstance> next = running.poll(nowNanos);
             if (next.isEmpty()) {
                 break;
             }
-            lapsed.add(next.get());
-            if (!next.get().isEnding()) {
-                ended++; // leases in their grace period were counted when it began
+            if (isExpiryPaused() && next.get().holdLeftNanos() > 0) {
+                retain(next.get(), nowNanos);
+            } else {
+                due.add(next.get());
             }
         }
-        boolean paused = preservation.shouldPause(ended, leases.size() + lapsed.size(), nowNanos);
-        expiryPaused = paused;
-        if (paused) {
-            return List.of();
-        }
-        List<StoredInstance> due = new ArrayList<>(Math.min(max, lapsed.size()));
-        for (Iterator<StoredInstance> all = lapsed.iterator(); all.hasNext() && due.size() < max; ) {
-            due.add(all.next());
-        }
+        lapsed.addAll(due);
         return due;
+    }
+
+    private LeaseCensus census(long nowNanos) {
+        int stride = 1 + (size() - 1) / SAMPLE_MAX;
+        List<StoredInstance> sample = new ArrayList<>();
+        running.sample(stride, sample);
+        retained.sample(stride, sample);
+        return LeaseCensus.of(sample, size(), nowNanos);
+    }
+
+    /** The hold starts now and not at the expiry, because this process may have been paused in between. */
+    private void retain(StoredInstance instance, long nowNanos) {
+        long expiredNanos = instance.expiresNanos();
+        instance.holdEndsNanos(nowNanos + instance.holdLeftNanos());
+        retained.add(instance, instance.holdEndsNanos());
+        instance.expiresNanos(expiredNanos);
+    }
+
+    /** Releases the retained leases whose hold has ended, or all of them after a pause. */
+    private void release(List<StoredInstance> due, int max, long nowNanos) {
+        while (due.size() < max) {
+            Optional<StoredInstance> next = isExpiryPaused() ? retained.poll(nowNanos) : retained.pollFirst();
+            if (next.isEmpty()) {
+                return;
+            }
+            next.get().holdEndsNanos(next.get().expiresNanos());
+            due.add(next.get());
+        }
     }
 }

@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param leaseMax longer leases are lowered to this; at most 24 days
  * @param tombstone how long the generation of a removed instance is remembered
  * @param operatorStatus how long a status override is retained after its instance was last seen
+ * @param selfPreservation when lapsed leases are retained
  */
 public record LeaseTerms(
-        Duration leaseDefault, Duration leaseMin, Duration leaseMax, Duration tombstone, Duration operatorStatus) {
+        Duration leaseDefault,
+        Duration leaseMin,
+        Duration leaseMax,
+        Duration tombstone,
+        Duration operatorStatus,
+        SelfPreservationConfig selfPreservation) {
 
     /** The longest possible lease; leases are stored as an {@code int} of milliseconds. */
     public static final Duration LEASE_LIMIT = Duration.ofDays(24);
@@ -29,6 +35,12 @@ public record LeaseTerms(
                     + LEASE_LIMIT + ", got leaseMin " + leaseMin + ", leaseDefault " + leaseDefault + ", leaseMax "
                     + leaseMax);
         }
+    }
+
+    /** Creates terms with the default self-preservation. */
+    public LeaseTerms(
+            Duration leaseDefault, Duration leaseMin, Duration leaseMax, Duration tombstone, Duration operatorStatus) {
+        this(leaseDefault, leaseMin, leaseMax, tombstone, operatorStatus, SelfPreservationConfig.DEFAULT);
     }
 
     int clampedMillis(Optional<Duration> requested) {

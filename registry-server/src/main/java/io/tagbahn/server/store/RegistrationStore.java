@@ -316,7 +316,7 @@ public final class RegistrationStore {
         for (StoredInstance stored : due) {
             if (usesGracePeriod && !stored.isEnding()) {
                 ending.add(state.snapshot(stored, now));
-                state.leases().renew(stored, now.nanos() + GRACE_PERIOD.toNanos(), now.nanos());
+                state.leases().extend(stored, now.nanos() + GRACE_PERIOD.toNanos());
                 stored.ending(true);
             } else {
                 ended.add(state.snapshot(stored, now));
@@ -494,9 +494,14 @@ public final class RegistrationStore {
         return state.leaseLimits.leaseDefault();
     }
 
-    /** Returns whether self-preservation has paused expiry because too many leases lapsed together. */
+    /** Returns whether self-preservation has paused expiry because too many heartbeats were lost. */
     public boolean isExpiryPaused() {
         return state.leases().isExpiryPaused();
+    }
+
+    /** Returns the current pause of expiry, if there is one. */
+    public Optional<ExpiryPause> expiryPause() {
+        return state.leases().expiryPause();
     }
 
     // Reads

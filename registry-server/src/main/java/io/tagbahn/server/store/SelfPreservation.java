@@ -2,90 +2,58 @@
 package io.tagbahn.server.store;
 
 import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Self-preservation: pauses expiry when so many leases lapse together that lost heartbeats are the likelier cause.
+ * Self-preservation: pauses expiry when so many leases are silent that a network fault is likelier than that many
+ * crashes.
  *
- * <p>The pause lasts until heartbeats have been back for one window, or until the configured maximum. Leases that lapse
- * in the window after a pause expire without starting another.
+ * <p>A pause ends one heartbeat interval after the silent leases have fallen below the thresholds, and at the latest
+ * after the configured multiple of their typical duration.
  */
 final class SelfPreservation {
 
     private final SelfPreservationConfig config;
-    private final long windowNanos;
-    private final long pauseNanosMax;
-
-    private boolean paused;
-    private long pauseEndsNanos;
-    private boolean exempt;
-    private long exemptEndsNanos;
-    private long windowStartNanos;
-    private int endedInWindow;
-    private int endedInWindowBefore;
-    private boolean started;
+    private volatile @Nullable ExpiryPause pause;
+    private long endsNanos;
+    private long heartbeatIntervalNanos;
 
     SelfPreservation(SelfPreservationConfig config) {
         this.config = config;
-        this.windowNanos = config.window().toNanos();
-        this.pauseNanosMax = config.hold().toNanos();
     }
 
-    /**
-     * Records newly lapsed leases that have not been removed yet.
-     *
-     * @param present the number of all leases, including the lapsed ones
-     * @return whether expiry is paused
-     */
-    boolean shouldPause(int ended, int present, long nowNanos) {
-        advanceWindow(nowNanos);
-        endedInWindow += ended;
-        if (paused) {
-            return true;
-        }
-        int recent = endedInWindow + endedInWindowBefore;
-        // Leases that expired earlier in the window are no longer counted in present.
-        long population = (long) present - ended + recent;
-        if (ended > 0 && !exempt && recent >= config.least() && recent > config.share() * population) {
-            paused = true;
-            pauseEndsNanos = nowNanos + pauseNanosMax;
-        }
-        return paused;
+    /** Returns the current pause. Thread-safe. */
+    Optional<ExpiryPause> pause() {
+        return Optional.ofNullable(pause);
     }
 
-    private void advanceWindow(long nowNanos) {
-        if (!started) {
-            started = true;
-            windowStartNanos = nowNanos;
-        }
-        if (nowNanos - windowStartNanos >= windowNanos) {
-            endedInWindowBefore = nowNanos - windowStartNanos >= 2 * windowNanos ? 0 : endedInWindow;
-            endedInWindow = 0;
-            windowStartNanos = nowNanos;
-        }
-        if (exempt && nowNanos - exemptEndsNanos >= 0) {
-            exempt = false;
-        }
-        if (paused && nowNanos - pauseEndsNanos >= 0) {
-            paused = false;
-            exempt = true;
-            exemptEndsNanos = nowNanos + windowNanos;
-            endedInWindow = 0;
-            endedInWindowBefore = 0;
-        }
+    /** Thread-safe. */
+    boolean isPaused() {
+        return pause != null;
     }
 
-    /** Records that a retained lease was renewed, which shows that heartbeats arrive again. */
-    void renewed(long nowNanos) {
-        if (paused && pauseEndsNanos - nowNanos > windowNanos) {
-            pauseEndsNanos = nowNanos + windowNanos;
+    /** Returns how long a lease of this duration may be retained after it has lapsed. */
+    long holdNanos(long leaseNanos) {
+        return config.holdLeases() * leaseNanos;
+    }
+
+    /** Starts, shortens or ends a pause. */
+    void update(LeaseCensus census, long nowNanos) {
+        boolean massLoss = census.silent() >= config.leasesMin()
+                && 100L * census.silent() > (long) config.percent() * census.total()
+                && !census.isChurn();
+        if (pause == null) {
+            if (massLoss) {
+                long holdNanos = holdNanos(census.typicalNanos());
+                endsNanos = nowNanos + holdNanos;
+                heartbeatIntervalNanos = census.typicalNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
+                pause = new ExpiryPause(census.silent(), census.total(), Duration.ofNanos(holdNanos));
+            }
+        } else if (census.silent() == 0 || nowNanos - endsNanos >= 0) {
+            pause = null;
+        } else if (!massLoss && endsNanos - nowNanos > heartbeatIntervalNanos) {
+            endsNanos = nowNanos + heartbeatIntervalNanos;
         }
-    }
-
-    boolean isExpiryPaused() {
-        return paused;
-    }
-
-    static Duration windowOf(Duration lease) {
-        return lease.dividedBy(3);
     }
 }

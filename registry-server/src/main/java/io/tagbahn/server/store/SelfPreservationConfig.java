@@ -1,45 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
-import java.time.Duration;
-
 /**
- * Thresholds of self-preservation, which pauses expiry when many leases lapse together.
+ * Thresholds of self-preservation, which pauses lease expiry when many instances stop sending heartbeats together.
  *
- * @param share the fraction of all leases, from 0 to 1, that may lapse within the window; 1 disables self-preservation
- * @param least the smallest number of lapsed leases that can start a pause
- * @param window the period over which lapsed leases are counted
- * @param hold the longest pause
+ * @param percent a pause starts when more than this share of a node's leases is silent, from 0 to 100
+ * @param leasesMin the smallest number of silent leases that starts a pause
+ * @param holdLeases how long a lapsed lease is retained at most, as a multiple of its own duration; 0 turns
+ *     self-preservation off
  */
-public record SelfPreservationConfig(double share, int least, Duration window, Duration hold) {
+public record SelfPreservationConfig(int percent, int leasesMin, int holdLeases) {
+
+    public static final int HOLD_LEASES_MAX = 10;
+
+    public static final SelfPreservationConfig DEFAULT = new SelfPreservationConfig(30, 32, 2);
 
     public SelfPreservationConfig {
-        if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("share must be between 0 and 1, got " + share);
+        if (percent < 0 || percent > 100) {
+            throw new IllegalArgumentException("percent must be between 0 and 100, got " + percent);
         }
-        if (least < 1) {
-            throw new IllegalArgumentException("least must be at least 1, got " + least);
+        if (leasesMin < 1) {
+            throw new IllegalArgumentException("leasesMin must be at least 1, got " + leasesMin);
         }
-        if (window.isNegative() || window.isZero() || hold.isNegative()) {
+        if (holdLeases < 0 || holdLeases > HOLD_LEASES_MAX) {
             throw new IllegalArgumentException(
-                    "window must be positive and hold must not be negative, got window " + window + ", hold " + hold);
+                    "holdLeases must be between 0 and " + HOLD_LEASES_MAX + ", got " + holdLeases);
         }
-    }
-
-    /**
-     * Returns the defaults: more than 30% and at least 20 leases within one heartbeat interval pause expiry for up to
-     * two default leases.
-     */
-    public static SelfPreservationConfig of(LeaseTerms leases) {
-        return new SelfPreservationConfig(
-                0.3,
-                20,
-                SelfPreservation.windowOf(leases.leaseDefault()),
-                leases.leaseDefault().multipliedBy(2));
     }
 
     /** Returns a config that never pauses expiry. */
     public static SelfPreservationConfig off() {
-        return new SelfPreservationConfig(1, Integer.MAX_VALUE, Duration.ofSeconds(1), Duration.ZERO);
+        return new SelfPreservationConfig(DEFAULT.percent(), DEFAULT.leasesMin(), 0);
     }
 }

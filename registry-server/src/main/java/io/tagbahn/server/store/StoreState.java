@@ -6,7 +6,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.HealthVerdict;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -243,25 +242,20 @@ final class StoreState {
             leases.renew(stored, expiresNanos, now.nanos());
         } else {
             stored.home(true);
-            leases.add(stored, expiresNanos);
+            leases.add(stored, expiresNanos, now.nanos());
             checked.update(stored);
         }
     }
 
     /**
-     * Returns the remaining lease time to report to other nodes: 0 during the grace period, and at least one heartbeat
-     * interval during self-preservation.
+     * Returns the remaining lease time to report to other nodes: 0 during the grace period, and more than is left
+     * during self-preservation.
      */
     long leftMillis(StoredInstance stored, Now now) {
         if (!stored.isHome() || stored.isEnding()) {
             return 0;
         }
-        long left = (stored.expiresNanos() - now.nanos()) / NANOS_PER_MILLI;
-        long least = leases.isExpiryPaused()
-                ? SelfPreservation.windowOf(Duration.ofMillis(stored.leaseMillis()))
-                        .toMillis()
-                : 0;
-        return Math.max(least, left);
+        return leases.promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
     }
 
     /** Drops the record and its lease but keeps the postings. */

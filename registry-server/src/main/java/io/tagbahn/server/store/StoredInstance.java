@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,11 @@ final class StoredInstance implements Posting {
     private long expiresNanos;
     /** When {@link LeaseHeap} next examines the lease; never later than its expiry. */
     private long dueNanos;
+
+    /** When this node became a home of the instance. */
+    private long grantedNanos;
+    /** The time until which self-preservation may retain the lease. */
+    private long holdEndsNanos;
 
     private int leaseMillis;
     /** The store's confirmation epoch in which the instance was last confirmed. */
@@ -161,6 +167,31 @@ final class StoredInstance implements Posting {
 
     void leaseMillis(int newLeaseMillis) {
         leaseMillis = newLeaseMillis;
+    }
+
+    long leaseNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    }
+
+    long grantedNanos() {
+        return grantedNanos;
+    }
+
+    void grantedNanos(long newGrantedNanos) {
+        grantedNanos = newGrantedNanos;
+    }
+
+    long holdEndsNanos() {
+        return holdEndsNanos;
+    }
+
+    void holdEndsNanos(long newHoldEndsNanos) {
+        holdEndsNanos = newHoldEndsNanos;
+    }
+
+    /** Returns how long self-preservation may retain the lease beyond its expiry; not positive if it may not. */
+    long holdLeftNanos() {
+        return holdEndsNanos - expiresNanos;
     }
 
     int confirmedAt() {

@@ -19,7 +19,6 @@ import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
-import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -87,7 +86,7 @@ public final class LocalStore implements AutoCloseable {
             List<OperatorStatus> persisted,
             StatusOverrideStore overrides) {
         this(
-                new RegistrationStore(limits, leaseLimits, SelfPreservationConfig.of(leaseLimits)),
+                new RegistrationStore(limits, leaseLimits, leaseLimits.selfPreservation()),
                 tick -> new WriteQueue(writesQueuedMax, ticker, clock, tick),
                 new Now(ticker.getAsLong(), clock.millis()),
                 persisted,
@@ -254,7 +253,11 @@ public final class LocalStore implements AutoCloseable {
     }
 
     private boolean tick(Now now) {
+        boolean wasPaused = store.isExpiryPaused();
         Expiry expiry = store.tick(now);
+        if (store.isExpiryPaused() != wasPaused) {
+            logSelfPreservation();
+        }
         if (!expiry.ended().isEmpty() || !expiry.ending().isEmpty()) {
             expiryListener.accept(expiry);
         }
@@ -271,6 +274,18 @@ public final class LocalStore implements AutoCloseable {
             persist(now);
         }
         return expiry.more();
+    }
+
+    private void logSelfPreservation() {
+        store.expiryPause()
+                .ifPresentOrElse(
+                        pause -> log.warn(
+                                "self-preservation started: {} of {} leases get no heartbeats; expiry is paused for up to {} s, "
+                                        + "so results may include dead instances (see lease.self-preservation)",
+                                pause.silent(),
+                                pause.total(),
+                                pause.limit().toMillis() / 1000.0),
+                        () -> log.info("self-preservation ended: leases expire again"));
     }
 
     // ------------------------------------------------------------ reads

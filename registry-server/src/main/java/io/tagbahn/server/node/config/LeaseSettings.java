@@ -2,6 +2,7 @@
 package io.tagbahn.server.node.config;
 
 import io.tagbahn.server.store.LeaseTerms;
+import io.tagbahn.server.store.SelfPreservationConfig;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,7 +36,42 @@ public final class LeaseSettings {
             Duration.ofDays(365),
             "Time a status override outlives its instance.");
 
-    static final List<Setting<?>> ALL = List.of(DEFAULT, MIN, MAX, TOMBSTONE, OPERATOR_STATUS);
+    public static final Setting<Boolean> SELF_PRESERVATION = Setting.flag(
+            "lease.self-preservation",
+            true,
+            "Pause lease expiry when many instances stop sending heartbeats together.");
+
+    public static final Setting<Integer> SELF_PRESERVATION_PERCENT = Setting.count(
+            "lease.self-preservation-percent",
+            SelfPreservationConfig.DEFAULT.percent(),
+            0,
+            99,
+            "A pause needs more than this share of a node's leases to be silent.");
+
+    public static final Setting<Integer> SELF_PRESERVATION_MIN = Setting.count(
+            "lease.self-preservation-min",
+            SelfPreservationConfig.DEFAULT.leasesMin(),
+            1,
+            1_000_000,
+            "A pause needs at least this many silent leases on a node.");
+
+    public static final Setting<Integer> SELF_PRESERVATION_HOLD = Setting.count(
+            "lease.self-preservation-hold",
+            SelfPreservationConfig.DEFAULT.holdLeases(),
+            1,
+            SelfPreservationConfig.HOLD_LEASES_MAX,
+            "Longest time a lapsed lease is kept, as a multiple of its duration.");
+
+    static final List<Setting<?>> ALL = List.of(
+            DEFAULT,
+            MIN,
+            MAX,
+            TOMBSTONE,
+            OPERATOR_STATUS,
+            SELF_PRESERVATION,
+            SELF_PRESERVATION_PERCENT,
+            SELF_PRESERVATION_MIN,
+            SELF_PRESERVATION_HOLD);
 
     private LeaseSettings() {}
 
@@ -50,6 +86,15 @@ public final class LeaseSettings {
             throw settings.invalid(
                     DEFAULT, "must be between " + settings.describe(MIN) + " and " + settings.describe(MAX));
         }
-        return new LeaseTerms(lease, min, max, settings.get(TOMBSTONE), settings.get(OPERATOR_STATUS));
+        return new LeaseTerms(
+                lease, min, max, settings.get(TOMBSTONE), settings.get(OPERATOR_STATUS), selfPreservation(settings));
+    }
+
+    private static SelfPreservationConfig selfPreservation(Settings settings) {
+        SelfPreservationConfig config = new SelfPreservationConfig(
+                settings.get(SELF_PRESERVATION_PERCENT),
+                settings.get(SELF_PRESERVATION_MIN),
+                settings.get(SELF_PRESERVATION_HOLD));
+        return settings.get(SELF_PRESERVATION) ? config : SelfPreservationConfig.off();
     }
 }
