@@ -90,7 +90,9 @@ public final class RecordReader {
         Optional<ScanCursor> end = Optional.empty();
         for (CopyPage copies : responses.values()) {
             expiryPaused |= copies.node().selfPreserving();
-            incomplete |= copies.node().ring() != view.hash() || !copies.node().bootstrapped();
+            incomplete |= copies.node().ring() != view.hash()
+                    || !copies.node().bootstrapped()
+                    || copies.node().completeRings().isEmpty();
             if (copies.next().isPresent()
                     && (end.isEmpty() || isBefore(copies.next().get(), end.get()))) {
                 end = copies.next(); // beyond it, this node may have unread records that sort before those of others
