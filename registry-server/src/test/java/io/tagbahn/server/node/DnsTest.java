@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -84,6 +86,78 @@ class DnsTest {
             assertThat(answer.answers())
                     .allSatisfy(record -> assertThat(record.getTTL()).isEqualTo(7));
         }
+    }
+
+    @Test
+    void serviceWithOnlyHostNamesIsAnAliasOfOneOfThem() {
+        at.caller().register(instance("i1", "books", "a.example.org", 80), OBRA);
+        at.caller().register(instance("i2", "books", "b.example.org", 81), OBRA);
+        at.caller().register(instance("i3", "books", "idle.example.org", 82).setWeight(0));
+        at.caller().register(instance("i4", "books", "10.0.0.1", 83).setWeight(0));
+
+        Set<String> targets = new TreeSet<>();
+        for (int round = 0; round < 4; round++) {
+            for (String name : List.of("books.service.tagbahn.", "works.concept.tagbahn.")) {
+                for (int type : List.of(Type.A, Type.AAAA, Type.CNAME, Type.TXT, Type.ANY)) {
+                    Answer answer = at.dns().udp(name, type);
+                    assertThat(answer.answers()).extracting(Record::getType).containsExactly(Type.CNAME);
+                    targets.addAll(data(answer));
+                }
+            }
+        }
+        assertThat(targets).containsExactly("a.example.org.", "b.example.org.");
+        assertThat(at.dns().udp("books.service.tagbahn.", Type.SRV).answers()).hasSize(4);
+        assertThat(at.dns().udp("_books._tcp.service.tagbahn.", Type.A).answers())
+                .isEmpty();
+    }
+
+    @Test
+    void nameIsNoAliasIfItHasAnAddressOrWouldPointToItself() {
+        at.caller().register(instance("i1", "books", "a.example.org", 80));
+        at.caller().register(instance("i2", "books", "10.0.0.1", 80));
+        at.caller().register(instance("i3", "loop", "loop.service.tagbahn", 80));
+
+        for (Answer answer : List.of(
+                at.dns().udp("books.service.tagbahn.", Type.AAAA),
+                at.dns().udp("books.service.tagbahn.", Type.CNAME),
+                at.dns().udp("Loop.service.tagbahn.", Type.A))) {
+            assertThat(answer.code()).isEqualTo(Rcode.NOERROR);
+            assertThat(answer.answers()).isEmpty();
+        }
+    }
+
+    @Test
+    void allFormsOfANameAgree() {
+        awaitNames();
+        for (String service : List.of("pay", "Eu.Cards", "a.b.c", "tcp", "_x.y")) {
+            List<String> forms = Stream.of("%s", "_%s._tcp", "_grpc._tcp.%s", "_tcp._tcp.%s")
+                    .map(form -> form.replace("%s", service) + ".service.tagbahn.")
+                    .flatMap(name -> Stream.of(name, name.toLowerCase(Locale.ROOT), name.toUpperCase(Locale.ROOT)))
+                    .toList();
+            awaitSrv(forms, Rcode.NXDOMAIN);
+
+            at.caller()
+                    .register(instance(service, service, "10.0.0.1", 80).setNamedPorts(Map.of("grpc", 80, "tcp", 80)));
+            awaitSrv(forms, Rcode.NOERROR, "0 100 80 0a000001.addr.tagbahn.");
+
+            at.caller().setStatus(service, InstanceStatus.DRAINING, "upgrade");
+            awaitSrv(forms, Rcode.NOERROR);
+        }
+        awaitSrv(
+                List.of("cards._tcp.service.tagbahn.", "b.c._tcp.service.tagbahn.", "c._tcp.service.tagbahn."),
+                Rcode.NOERROR);
+        awaitSrv(List.of("_cards._tcp.service.tagbahn.", "pay._tcp.service.tagbahn."), Rcode.NXDOMAIN);
+    }
+
+    /** Waits, because the index of names follows a registration with a short delay. */
+    private void awaitSrv(List<String> names, int code, String... records) {
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+            for (String name : names) {
+                Answer answer = at.dns().udp(name, Type.SRV);
+                assertThat(answer.code()).as(name).isEqualTo(code);
+                assertThat(data(answer)).as(name).containsExactly(records);
+            }
+        });
     }
 
     @Test

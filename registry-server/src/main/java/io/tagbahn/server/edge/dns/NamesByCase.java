@@ -82,6 +82,11 @@ final class NamesByCase {
         return spellings.containsKey(folded) || subdomainCounts.containsKey(folded);
     }
 
+    /** Returns whether a name ends in a dot and this one. */
+    boolean hasSubdomains(String folded) {
+        return subdomainCounts.containsKey(folded);
+    }
+
     int size() {
         return spellings.size();
     }

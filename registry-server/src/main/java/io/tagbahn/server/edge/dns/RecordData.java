@@ -54,6 +54,10 @@ final class RecordData {
                 host.address().map(address -> new Glue(name, SERVICE_FIXED_BYTES, address)));
     }
 
+    static RecordData alias(DomainName name) {
+        return new RecordData(DnsRecordType.CNAME, name.bytes(), Optional.empty());
+    }
+
     static RecordData nameServer(DomainName name, Optional<InetAddress> address) {
         return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Glue(name, 0, known)));
     }

@@ -94,7 +94,7 @@ final class Resolver {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
         if (target instanceof Target.Instances instances) {
-            return instances(instances, type, bytesMax / RECORD_BYTES_MIN + 1);
+            return instances(instances, question, bytesMax / RECORD_BYTES_MIN + 1);
         }
         return CompletableFuture.completedFuture(fixed(target, type));
     }
@@ -140,7 +140,7 @@ final class Resolver {
 
     // ------------------------------------------------------------ instances
 
-    private CompletionStage<Resolution> instances(Target.Instances target, DnsRecordType type, int max) {
+    private CompletionStage<Resolution> instances(Target.Instances target, Question question, int max) {
         CompletionStage<Collection<Instance>> lookup;
         try {
             lookup = target.source() instanceof Target.Service service
@@ -150,7 +150,7 @@ final class Resolver {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
         BiFunction<Collection<Instance>, Throwable, Resolution> handler =
-                (found, error) -> error == null ? toResolution(found, target, type, max) : failed(error, target);
+                (found, error) -> error == null ? toResolution(found, target, question, max) : failed(error, target);
         // A local lookup is already complete, so there is no need to switch threads.
         return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
     }
@@ -215,24 +215,48 @@ final class Resolver {
     /** Chooses between NODATA and NXDOMAIN when no instance is available, depending on whether the name exists. */
     private Resolution noInstances(Target.Instances target) {
         if (!(target.source() instanceof Target.Service service)) {
-            return target.form() == Target.Form.NAMED_PORT ? Resolution.NO_SUCH_NAME : Resolution.NO_DATA;
+            return Resolution.NO_DATA;
         }
         Optional<NamesByCase> known = names.get();
         if (known.isEmpty()) {
             return Resolution.FAILED;
         }
-        boolean exists = known.get().exists(service.folded()) && target.form() != Target.Form.NAMED_PORT;
-        return exists ? Resolution.NO_DATA : Resolution.NO_SUCH_NAME;
+        return exists(known.get(), service.folded(), target.form()) ? Resolution.NO_DATA : Resolution.NO_SUCH_NAME;
+    }
+
+    /**
+     * Every form of a registered name exists. So does every name above one, because resolvers take NXDOMAIN to mean that
+     * there is nothing below it either (RFC 8020): {@code pay} above {@code eu.pay}, and {@code pay._tcp} above
+     * {@code _eu.pay._tcp}.
+     */
+    private static boolean exists(NamesByCase names, String name, Target.Form form) {
+        String tcp = "." + Zone.TCP;
+        boolean registered = !names.spellings(name).isEmpty();
+        return switch (form) {
+            case PLAIN ->
+                names.exists(name)
+                        || (name.endsWith(tcp) && names.hasSubdomains(name.substring(0, name.length() - tcp.length())));
+            case MAIN_PORT -> registered || names.hasSubdomains("_" + name);
+            case NAMED_PORT, BETWEEN -> registered;
+        };
     }
 
     private Resolution toResolution(
-            Collection<Instance> instances, Target.Instances target, DnsRecordType type, int max) {
+            Collection<Instance> instances, Target.Instances target, Question question, int max) {
+        DnsRecordType type = question.type();
         if (instances.isEmpty()) {
             return noInstances(target);
         }
         if (target.form() == Target.Form.NAMED_PORT
                 && instances.stream().noneMatch(each -> port(each, target).isPresent())) {
             return Resolution.NO_SUCH_NAME;
+        }
+        // SRV queries are exempt from the alias, as in Consul: ports and weights would otherwise be lost.
+        if (target.form() == Target.Form.PLAIN && !type.equals(DnsRecordType.SRV)) {
+            Optional<RecordData> alias = alias(instances, question.domainName());
+            if (alias.isPresent()) {
+                return found(List.of(alias.get()));
+            }
         }
         if (type.equals(DnsRecordType.ANY)) {
             return target.form() == Target.Form.BETWEEN ? Resolution.NO_DATA : found(List.of(RecordData.minimalAny()));
@@ -270,6 +294,29 @@ final class Resolver {
             contents.add(RecordData.service(each.weight(), each.port(), each.host(), zone));
         }
         return contents;
+    }
+
+    /**
+     * Returns a CNAME to one host name, chosen by weight, unless an instance with an IP address can take the traffic. A
+     * name has at most one CNAME and then no addresses of either family (RFC 1034, section 3.6.2).
+     */
+    private Optional<RecordData> alias(Collection<Instance> instances, DomainName queried) {
+        Map<DomainName, Integer> weights = new LinkedHashMap<>();
+        boolean hasAddress = false;
+        for (Instance instance : instances) {
+            if (instance.host().address().isEmpty()) {
+                weights.merge(zone.nameOf(instance.host()), instance.weight(), Resolver::sum);
+            } else if (instance.weight() > 0) {
+                return Optional.empty();
+            } else {
+                hasAddress = true;
+            }
+        }
+        weights.remove(queried); // an alias of itself would be a loop
+        if (hasAddress) {
+            weights.values().removeIf(weight -> weight == 0);
+        }
+        return WeightedShuffle.of(weights, 1, random).stream().findFirst().map(RecordData::alias);
     }
 
     /** A and AAAA records carry no weight, so addresses of weight 0 are returned only if there are no others. */

@@ -52,7 +52,7 @@ sealed interface Target {
 
     /** The syntactic form of a name, which determines the records it has. */
     enum Form {
-        /** {@code NAME}: addresses, or the main port with SRV. */
+        /** {@code NAME}: addresses or an alias, or the main port with SRV. */
         PLAIN,
         /** {@code _NAME._tcp}: SRV for the main port (RFC 2782). */
         MAIN_PORT,

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.dns;
 import io.tagbahn.model.Host;
 import io.tagbahn.semantics.MatchQuery;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -57,20 +58,28 @@ final class Zone {
     }
 
     private Target instances(String kind, List<String> labels) {
-        String first = DomainName.folded(labels.get(0));
-        if (first.equals(TCP)) {
-            List<String> name = labels.subList(1, labels.size());
-            return name.isEmpty() ? new Target.Empty() : instances(kind, name, Target.Form.BETWEEN, "");
+        String first = labels.get(0);
+        int last = labels.size() - 1;
+        boolean underscored = first.length() > 1 && first.startsWith("_");
+        if (underscored && last > 1 && isTcp(labels.get(1))) {
+            String port = DomainName.folded(first.substring(1));
+            return instances(kind, labels.subList(2, labels.size()), Target.Form.NAMED_PORT, port);
         }
-        if (labels.size() > 1
-                && first.length() > 1
-                && first.startsWith("_")
-                && DomainName.folded(labels.get(1)).equals(TCP)) {
-            return labels.size() == 2
-                    ? instances(kind, List.of(labels.get(0).substring(1)), Target.Form.MAIN_PORT, "")
-                    : instances(kind, labels.subList(2, labels.size()), Target.Form.NAMED_PORT, first.substring(1));
+        if (underscored && last > 0 && isTcp(labels.get(last))) {
+            List<String> name = new ArrayList<>(labels.subList(0, last));
+            name.set(0, first.substring(1));
+            return instances(kind, name, Target.Form.MAIN_PORT, "");
+        }
+        if (isTcp(first)) {
+            return last == 0
+                    ? new Target.Empty()
+                    : instances(kind, labels.subList(1, labels.size()), Target.Form.BETWEEN, "");
         }
         return instances(kind, labels, Target.Form.PLAIN, "");
+    }
+
+    private static boolean isTcp(String label) {
+        return DomainName.folded(label).equals(TCP);
     }
 
     private Target instances(String kind, List<String> labels, Target.Form form, String port) {
