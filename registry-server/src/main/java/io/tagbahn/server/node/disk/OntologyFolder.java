@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.ontology;
+package io.tagbahn.server.node.disk;
 
+import io.tagbahn.server.ontology.OntologyFiles;
+import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
