@@ -21,6 +21,7 @@ package io.tagbahn.client;
  * @param refreshesFailed background refreshes that failed
  * @param staleAnswers stale results served from the cache
  * @param nodes current number of nodes that calls may go to
+ * @param cacheWritesFailed failed attempts to save the cache file; saving is retried every five seconds
  */
 public record CallCounters(
         long calls,
@@ -37,4 +38,42 @@ public record CallCounters(
         long refreshes,
         long refreshesFailed,
         long staleAnswers,
-        int nodes) {}
+        int nodes,
+        long cacheWritesFailed) {
+
+    /** Creates counters without failed cache writes. */
+    public CallCounters(
+            long calls,
+            long attempts,
+            long retries,
+            long succeeded,
+            long failed,
+            long retriesRefused,
+            long rejected,
+            long throttled,
+            long held,
+            long heldBack,
+            long ejections,
+            long refreshes,
+            long refreshesFailed,
+            long staleAnswers,
+            int nodes) {
+        this(
+                calls,
+                attempts,
+                retries,
+                succeeded,
+                failed,
+                retriesRefused,
+                rejected,
+                throttled,
+                held,
+                heldBack,
+                ejections,
+                refreshes,
+                refreshesFailed,
+                staleAnswers,
+                nodes,
+                0);
+    }
+}

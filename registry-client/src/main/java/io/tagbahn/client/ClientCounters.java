@@ -19,6 +19,7 @@ final class ClientCounters {
     final LongAdder refreshes = new LongAdder();
     final LongAdder refreshesFailed = new LongAdder();
     final LongAdder staleAnswers = new LongAdder();
+    final LongAdder cacheWritesFailed = new LongAdder();
 
     CallCounters snapshot(NodePicker nodes) {
         return new CallCounters(
@@ -36,6 +37,7 @@ final class ClientCounters {
                 refreshes.sum(),
                 refreshesFailed.sum(),
                 staleAnswers.sum(),
-                nodes.size());
+                nodes.size(),
+                cacheWritesFailed.sum());
     }
 }

@@ -83,7 +83,11 @@ final class ClientRuntime implements AutoCloseable {
         this.cacheWriter = config.kept()
                 .file()
                 .map(path -> new DiscoveryCacheWriter(
-                        cache, new DiscoveryCacheFile(path, CACHE_FILE_BYTES_MAX, clock), timer, NAME + "-kept"));
+                        cache,
+                        new DiscoveryCacheFile(path, CACHE_FILE_BYTES_MAX, clock),
+                        counters,
+                        timer,
+                        NAME + "-kept"));
         cacheWriter.ifPresent(DiscoveryCacheWriter::start);
         if (config.nodes().following()) {
             new NodeListRefresher(polling(), nodes, config, this::node, () -> counters.calls.sum() > 0).start();

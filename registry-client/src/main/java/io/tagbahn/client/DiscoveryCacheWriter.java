@@ -20,14 +20,22 @@ final class DiscoveryCacheWriter {
 
     private final DiscoveryCache cache;
     private final DiscoveryCacheFile file;
+    private final ClientCounters counters;
     private final Scheduler timer;
     private final ThreadPoolExecutor thread;
     private boolean failing; // accessed by one save at a time
-    private long saved;
+    /** Volatile, so that the timer never waits for a save that hangs on the disk. */
+    private volatile long saved;
 
-    DiscoveryCacheWriter(DiscoveryCache cache, DiscoveryCacheFile file, Scheduler timer, String threadName) {
+    DiscoveryCacheWriter(
+            DiscoveryCache cache,
+            DiscoveryCacheFile file,
+            ClientCounters counters,
+            Scheduler timer,
+            String threadName) {
         this.cache = cache;
         this.file = file;
+        this.counters = counters;
         this.timer = timer;
         // No queue: a save that would overlap a running one is skipped.
         this.thread =
@@ -51,17 +59,13 @@ final class DiscoveryCacheWriter {
 
     private void begin() {
         try {
-            if (cache.version() != saved()) {
+            if (cache.version() != saved) {
                 thread.execute(this::save);
             }
         } catch (RejectedExecutionException e) {
             log.debug("skipping save: the previous one is still running or the client is closed", e);
         }
         scheduleSave();
-    }
-
-    private synchronized long saved() {
-        return saved;
     }
 
     private synchronized void save() {
@@ -74,9 +78,10 @@ final class DiscoveryCacheWriter {
             saved = version;
             failing = false;
         } catch (IOException e) {
+            counters.cacheWritesFailed.increment();
             if (!failing) {
                 failing = true;
-                log.warn("cannot write the discovery cache file: {}", e.toString());
+                log.warn("cannot write the discovery cache file, will retry: {}", e.toString());
             }
         }
     }

@@ -111,6 +111,20 @@ class OutageTest {
         }
     }
 
+    @Test
+    void cacheFileThatCannotBeWrittenIsCountedAndFailsNoLookup() {
+        try (Node node = TestNodes.start(folder, 0)) {
+            RegistryClientConfig config = config(TestNodes.address(node));
+            RegistryClient client = RegistryClient.connect(config.withKept(
+                    config.kept().withFile(folder.resolve("missing").resolve("cache"))));
+            try (client) {
+                client.register("books", "10.0.0.5:8080");
+                assertThat(client.discover("books").instances()).hasSize(1);
+            }
+            assertThat(client.counters().cacheWritesFailed()).isPositive();
+        }
+    }
+
     /** A node that answers every lookup through the given function. An uncompleted future means no response. */
     private static RpcService lookups(Consumer<CompletableFuture<Discovery.discover_result>> answering) {
         return RpcService.builder()

@@ -37,6 +37,7 @@ public final class LocalMatcher implements InferencePeer {
     private final LocalStore local;
     private final Ownership ownership;
     private final BooleanSupplier ontologiesReady;
+    private final BooleanSupplier ontologiesCurrent;
     private final LongSupplier ticker;
 
     public LocalMatcher(
@@ -44,11 +45,13 @@ public final class LocalMatcher implements InferencePeer {
             LocalStore local,
             Ownership ownership,
             BooleanSupplier ontologiesReady,
+            BooleanSupplier ontologiesCurrent,
             LongSupplier ticker) {
         this.engine = engine;
         this.local = local;
         this.ownership = ownership;
         this.ontologiesReady = ontologiesReady;
+        this.ontologiesCurrent = ontologiesCurrent;
         this.ticker = ticker;
     }
 
@@ -73,8 +76,10 @@ public final class LocalMatcher implements InferencePeer {
         ReplicaStatus node = ownership.status();
         ClusterView view = ownership.view();
         boolean check = ownership.mayStoreUnowned();
+        // No coordinator has a version with this suffix. It therefore retries, and then marks the result as degraded.
+        String suffix = ontologiesCurrent.getAsBoolean() ? "" : "-outdated";
         TagIndex index = engine.index();
-        String version = index.closure().version();
+        String version = index.closure().version() + suffix;
         if (!request.accepts(version)) {
             return new MatchResponse<>(node, version, List.of(), List.of(), List.of());
         }

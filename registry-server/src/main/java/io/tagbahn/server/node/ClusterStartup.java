@@ -130,7 +130,8 @@ record ClusterStartup(
                 timer,
                 ticker,
                 random));
-        InferencePeer matcher = new LocalMatcher(engine, store, ownership, ontologies::isReady, ticker);
+        InferencePeer matcher =
+                new LocalMatcher(engine, store, ownership, ontologies::isReady, ontologies::isCurrent, ticker);
         PeerLookup<InferencePeer> matchers = connections.role(PeerClient::features);
         ClusterInference inference =
                 new ClusterInference(engine, ownership, matchers.withLocal(matcher), timer, ticker);

@@ -31,6 +31,7 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
 import io.tagbahn.server.node.disk.DataDirectory;
+import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.node.disk.OntologyFolder;
 import io.tagbahn.server.node.disk.OperatorStatusFile;
 import io.tagbahn.server.security.ClusterKeys;
@@ -135,7 +136,7 @@ public final class Node implements AutoCloseable {
                     statuses));
             InferenceEngine inference = opened.add(new InferenceEngine(
                     config.ontologies(),
-                    new OntologyFolder(directory.file(ONTOLOGIES)),
+                    new OntologyFolder(directory.file(ONTOLOGIES), directory.writer()),
                     Runtime.getRuntime().availableProcessors(),
                     config.limits().service().answerBytesMax(),
                     sources.ticker()));
@@ -154,8 +155,8 @@ public final class Node implements AutoCloseable {
                     new NodeInfo(id, version(), startedNanos, config.cluster().replicas());
             this.services = services(store, info, config.limits().service(), sources);
             Audit audit = new AuditRouter(
-                    opened.add(new AuditFile(directory.file("audit.log"))),
-                    opened.add(new AuditFile(directory.file("denied.log"))),
+                    opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),
+                    opened.add(new AuditFile(directory.file("denied.log"), directory.writer())),
                     sources.ticker());
             guard.audit(audit);
             this.admission = new AdmissionController(
@@ -167,7 +168,7 @@ public final class Node implements AutoCloseable {
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
             CallMeters meters = new CallMeters();
-            this.metrics = new NodeMetrics(parts(store, inference, meters));
+            this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
             ConnectionBudget connections = connections(config);
@@ -251,13 +252,14 @@ public final class Node implements AutoCloseable {
         return resources;
     }
 
-    private NodeMetrics.Parts parts(LocalStore store, InferenceEngine inference, CallMeters meters) {
+    private NodeMetrics.Parts parts(LocalStore store, InferenceEngine inference, CallMeters meters, DiskWriter disk) {
         return new NodeMetrics.Parts(
                 services,
                 store,
                 inference,
                 admission,
                 meters,
+                disk,
                 () -> server.stats(),
                 joined::presentMemberPort,
                 joined::presentCluster,

@@ -9,6 +9,7 @@ import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
+import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.TlsFiles;
@@ -39,19 +40,19 @@ final class NodeAccess implements AutoCloseable {
     private final Optional<ReloadingTls> tls;
     private volatile @Nullable TokenReplicator replicator;
 
-    private NodeAccess(AccessMode mode, NodeConfig config, Node.Sources sources) {
+    private NodeAccess(AccessMode mode, NodeConfig config, DiskWriter writer, Node.Sources sources) {
         this.config = config;
         this.sources = sources;
         this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
-        this.files = new AccessFiles(config.dataDirectory(), tls);
+        this.files = new AccessFiles(config.dataDirectory(), writer, tls);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
                 new Access(mode, config.access().anonymousReads(), tokens::current, this::knowsTokens, sources.clock());
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
-    static NodeAccess open(AccessMode mode, NodeConfig config, Node.Sources sources) {
-        return new NodeAccess(mode, config, sources);
+    static NodeAccess open(AccessMode mode, NodeConfig config, DiskWriter writer, Node.Sources sources) {
+        return new NodeAccess(mode, config, writer, sources);
     }
 
     private static ReloadingTls tls(TlsFiles tlsFiles, InstantSource clock) {
@@ -117,7 +118,7 @@ final class NodeAccess implements AutoCloseable {
                 bootstrapTokens.stream().filter(token -> !isKnown(token)).toList();
         long deadlineNanos =
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
-        replicator().replicate(bootstrapTokens, deadlineNanos).whenComplete((missing, error) -> {
+        replicator().replicate(bootstrapTokens, deadlineNanos).whenComplete((result, error) -> {
             if (error != null) {
                 log.warn("bootstrap tokens are not yet replicated to all nodes: {}", error.toString());
             }

@@ -20,6 +20,7 @@ import io.tagbahn.server.edge.metrics.Metrics;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCounter;
 import io.tagbahn.server.service.Services;
@@ -49,6 +50,7 @@ final class NodeMetrics {
             InferenceEngine inference,
             AdmissionController admission,
             CallMeters calls,
+            DiskWriter disk,
             Supplier<RpcServerStats> port,
             Supplier<Optional<MemberPort>> members,
             Supplier<Optional<Cluster>> cluster,
@@ -72,6 +74,7 @@ final class NodeMetrics {
         this.parts = parts;
         addNode();
         addData();
+        addDisk();
         addCluster();
         addHealth();
         addGossip();
@@ -151,6 +154,23 @@ final class NodeMetrics {
                 () -> parts.store().writesWaiting());
     }
 
+    private void addDisk() {
+        for (DiskWriter.Content content : DiskWriter.Content.values()) {
+            metrics.counter(
+                    "tagbahn_disk_write_failures",
+                    "Failed writes to the data directory, including retries.",
+                    () -> parts.disk().failures(content),
+                    "content",
+                    lower(content));
+            metrics.gauge(
+                    "tagbahn_disk_unsaved_files",
+                    "Files whose latest content is only in memory, because writing them fails.",
+                    () -> parts.disk().unsaved(content),
+                    "content",
+                    lower(content));
+        }
+    }
+
     private void addHealth() {
         healthGauge("tagbahn_health_instances", "Instances that this node health-checks.", HealthStats::watched);
         healthGauge("tagbahn_health_failing", "Instances that fail this node's health checks.", HealthStats::failing);
@@ -165,7 +185,7 @@ final class NodeMetrics {
         healthCounter(
                 "tagbahn_health_questions", "Requests to another home to confirm a failing check.", HealthStats::asked);
         String held = "Failures that were not applied because another home found the instance "
-                + "healthy (other) or too many failed at once (wave).";
+                + "healthy (other) or too many were unreachable (wave).";
         healthCounter("tagbahn_health_held", held, HealthStats::heldByOthers, "by", "other");
         healthCounter("tagbahn_health_held", held, HealthStats::heldByWave, "by", "wave");
         String verdicts = "Health transitions, by new verdict.";

@@ -21,6 +21,12 @@ public interface OntologyFiles {
     /** Atomically replaces the stored version of an IRI with a document or a tombstone. */
     void write(OntologyHead head, byte[] document) throws IOException;
 
+    /** Like {@link #write}, but a version that cannot be written is kept in memory and written later. */
+    void writeOrRetry(OntologyHead head, byte[] document);
+
+    /** Returns false while the latest version of an IRI is only in memory. */
+    boolean isSaved(String iri);
+
     /** Returns the document of a head, or empty if it has been replaced or removed. */
     Optional<byte[]> read(OntologyHead head) throws IOException;
 
@@ -38,6 +44,16 @@ public interface OntologyFiles {
             public void write(OntologyHead head, byte[] document) {
                 documents.keySet().removeIf(kept -> kept.iri().equals(head.iri()));
                 documents.put(head, document);
+            }
+
+            @Override
+            public void writeOrRetry(OntologyHead head, byte[] document) {
+                write(head, document);
+            }
+
+            @Override
+            public boolean isSaved(String iri) {
+                return true;
             }
 
             @Override

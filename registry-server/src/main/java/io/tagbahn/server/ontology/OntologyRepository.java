@@ -4,6 +4,7 @@ package io.tagbahn.server.ontology;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
@@ -47,6 +48,13 @@ public final class OntologyRepository {
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
     private volatile boolean loaded;
+
+    /** What happens to a change that cannot be written to disk. */
+    public enum IfUnwritable {
+        REJECT,
+        /** The change becomes active, and the write is retried. */
+        USE_FROM_MEMORY
+    }
 
     /** @param executor must run tasks sequentially, in submission order; may reject tasks */
     public OntologyRepository(OntologyTerms config, OntologyFiles files, Executor executor) {
@@ -162,7 +170,7 @@ public final class OntologyRepository {
      * @return whether anything changed; fails with {@link InvalidArgument} if the document is invalid
      */
     public CompletionStage<Boolean> apply(OntologyHead head, byte[] document) {
-        return apply(head, document, () -> {});
+        return apply(head, document, () -> {}, IfUnwritable.USE_FROM_MEMORY);
     }
 
     /**
@@ -170,7 +178,8 @@ public final class OntologyRepository {
      *
      * @param admission runs first, and aborts the change by throwing
      */
-    public CompletionStage<Boolean> apply(OntologyHead head, byte[] document, Runnable admission) {
+    public CompletionStage<Boolean> apply(
+            OntologyHead head, byte[] document, Runnable admission, IfUnwritable ifUnwritable) {
         return submit(() -> {
             admission.run();
             if (active.has(head)) {
@@ -180,16 +189,29 @@ public final class OntologyRepository {
                 throw new InvalidArgument("document", "does not match its content hash");
             }
             Optional<Ontology> ontology = read(head, document);
-            try {
-                files.write(head, document);
-            } catch (IOException e) {
-                throw new RegistryFault("cannot write the ontology to disk: " + e.getMessage(), e);
+            switch (ifUnwritable) {
+                case REJECT -> write(head, document);
+                case USE_FROM_MEMORY -> files.writeOrRetry(head, document);
             }
             Map<OntologyHead, Optional<Ontology>> change = new HashMap<>();
             change.put(head, ontology);
             activate(change);
             return true;
         });
+    }
+
+    private void write(OntologyHead head, byte[] document) {
+        try {
+            files.write(head, document);
+        } catch (IOException e) {
+            throw new NotReady(
+                    "cannot write the ontology to disk: " + e.getMessage() + "; nothing was changed", Optional.empty());
+        }
+    }
+
+    /** Returns false while the active version of an IRI is only in memory. */
+    public boolean isSaved(String iri) {
+        return files.isSaved(iri);
     }
 
     private void activate(Map<OntologyHead, Optional<Ontology>> changes) {

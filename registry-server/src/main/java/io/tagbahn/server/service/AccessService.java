@@ -18,7 +18,6 @@ import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,12 +90,14 @@ public final class AccessService {
             return replicator
                     .get()
                     .replicate(List.of(created.token()), deadlineNanos)
-                    .thenApply(missing -> {
+                    .thenApply(result -> {
                         List<String> warnings = warnings(request);
-                        if (!missing.isEmpty()) {
-                            warnings.add(
-                                    "not yet replicated to " + String.join(", ", missing) + ", which did not respond");
+                        if (!result.missing().isEmpty()) {
+                            warnings.add("not yet replicated to " + String.join(", ", result.missing())
+                                    + ", which did not respond");
                         }
+                        // Even a token that no node has saved is returned: it is valid, and losing it is harmless.
+                        result.unsavedWarning().ifPresent(warnings::add);
                         return created.toNewToken(warnings);
                     });
         });
@@ -143,12 +144,18 @@ public final class AccessService {
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
         CompletionStage<List<String>> done = manageTokens(context, (deadlineNanos, caller) -> {
             Token known = tokens.current().token(id).orElseThrow(() -> new NotFound("no token has this id"));
-            if (known.info().revoked().isPresent()) {
-                return CompletableFuture.completedFuture(List.of());
+            // A repeated call replicates again, so that its result is as reliable as the first one's.
+            boolean repeated = known.info().revoked().isPresent();
+            if (!repeated) {
+                log.info("{} revoked {}", caller, known);
             }
-            Instant now = clock.instant();
-            log.info("{} revoked {}", caller, known);
-            return replicator.get().replicate(List.of(known.revokedAt(now)), deadlineNanos);
+            return replicator
+                    .get()
+                    .replicate(List.of(repeated ? known : known.revokedAt(clock.instant())), deadlineNanos)
+                    .thenApply(result -> {
+                        result.requireDurable();
+                        return result.missing();
+                    });
         });
         return guard.audited("revokeToken", Map.of("token", redact(id)), context, done);
     }

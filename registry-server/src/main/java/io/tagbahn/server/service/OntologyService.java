@@ -17,6 +17,7 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
@@ -207,15 +208,19 @@ public final class OntologyService {
         return replicator
                 .get()
                 .replicate(head, draft.document(), admission, deadlineNanos)
-                .thenApply(missing -> {
-                    List<String> warnings = new ArrayList<>(review.warnings());
+                .thenApply(result -> {
+                    result.requireDurable();
+                    List<String> warnings = new ArrayList<>();
                     if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
                         warnings.add("not in effect: superseded by a later change");
                     }
-                    if (!missing.isEmpty()) {
-                        warnings.add("not yet in effect on " + String.join(", ", missing)
+                    if (!result.missing().isEmpty()) {
+                        warnings.add("not yet in effect on " + String.join(", ", result.missing())
                                 + " (unreachable, or the update failed); replication will be retried");
                     }
+                    result.unsavedWarning().ifPresent(warnings::add);
+                    // The review's warnings come last, because a long list is cut off.
+                    warnings.addAll(review.warnings());
                     return receipt(draft.ontology(), head.version(), warnings, Optional.empty());
                 });
     }
@@ -271,7 +276,10 @@ public final class OntologyService {
     public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
         CompletionStage<Void> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-                    head(iri);
+                    // A removal that is not on disk yet may be repeated.
+                    if (repository().isSaved(iri.value())) {
+                        head(iri);
+                    }
                     long version = nextVersion(iri);
                     return withCleanup(
                             () -> replicator
@@ -281,7 +289,7 @@ public final class OntologyService {
                                             new byte[0],
                                             admission(iri, condition, deadlineNanos),
                                             deadlineNanos)
-                                    .thenAccept(missing -> {}),
+                                    .thenAccept(BroadcastResult::requireDurable),
                             () -> changing.remove(iri, version));
                 });
         return guard.audited("removeOntology", Map.of("ontology", iri.value()), context, done);

@@ -15,6 +15,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
+import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.server.service.AuditEntry;
 import io.tagbahn.thrift.CallContext;
@@ -188,7 +189,8 @@ class AuditTest {
     @Test
     void fullFilesAreRotatedAndTheOldestDeleted() throws IOException {
         Path file = folder.resolve("audit.log");
-        try (AuditFile audit = new AuditFile(file, 200, 2)) {
+        try (DiskWriter disk = new DiskWriter();
+                AuditFile audit = new AuditFile(file, disk, 200, 2)) {
             for (int i = 0; i < 10; i++) {
                 audit.record(entry("number " + i));
             }
@@ -199,6 +201,17 @@ class AuditTest {
         assertThat(Files.readString(file)).contains("number 9");
         assertThat(Files.readAllLines(folder.resolve("audit.log.1")))
                 .allSatisfy(line -> assertThat(read(line).isObject()).isTrue());
+    }
+
+    @Test
+    void lineThatACrashCutOffDoesNotSpoilTheNext() throws IOException {
+        Path file = Files.writeString(folder.resolve("audit.log"), "{\"time\":");
+        try (DiskWriter disk = new DiskWriter();
+                AuditFile audit = new AuditFile(file, disk)) {
+            audit.record(entry("next"));
+        }
+        assertThat(Files.readAllLines(file))
+                .containsExactly("{\"time\":", entry("next").toJson());
     }
 
     @Test

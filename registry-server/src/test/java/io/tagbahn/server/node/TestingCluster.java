@@ -141,7 +141,12 @@ final class TestingCluster implements AutoCloseable {
 
     /** Starts a node without waiting. */
     void begin(String id) {
+        begin(id, Map.of());
+    }
+
+    void begin(String id, Map<String, String> own) {
         Map<String, String> all = new HashMap<>(settings);
+        all.putAll(own);
         all.put("node.id", id);
         all.put("node.data-dir", directory(id).toString());
         Node node = Node.start(NodeConfig.parse(all), Node.Sources.system(), self -> {

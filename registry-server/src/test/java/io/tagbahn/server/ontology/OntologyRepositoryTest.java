@@ -41,6 +41,16 @@ class OntologyRepositoryTest {
                     }
 
                     @Override
+                    public void writeOrRetry(OntologyHead head, byte[] document) {
+                        write(head, document);
+                    }
+
+                    @Override
+                    public boolean isSaved(String iri) {
+                        return true;
+                    }
+
+                    @Override
                     public Optional<byte[]> read(OntologyHead head) throws IOException {
                         if (head.iri().endsWith("gone")) {
                             throw new IOException("a sector is gone");

@@ -9,6 +9,7 @@ import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Broadcast;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.TokenPage;
@@ -17,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -81,24 +84,46 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         return synced || ownership.view().isAlone();
     }
 
-    /** Stores new or revoked tokens and broadcasts them. Returns the nodes that did not acknowledge. */
-    public CompletionStage<List<String>> replicate(List<Token> changed, long deadlineNanos) {
-        return tokens.merge(changed).thenCompose(taken -> broadcast(changed, deadlineNanos));
+    /** Stores new or revoked tokens and broadcasts them, even if this node cannot write to its disk. */
+    public CompletionStage<BroadcastResult> replicate(List<Token> changed, long deadlineNanos) {
+        return tokens.merge(changed).thenCompose(saved -> broadcast(changed, saved, deadlineNanos));
     }
 
-    private CompletionStage<List<String>> broadcast(List<Token> changed, long deadlineNanos) {
+    private CompletionStage<BroadcastResult> broadcast(List<Token> changed, boolean saved, long deadlineNanos) {
         long latestNanos = ticker.getAsLong() + 2 * peerTimeout.toNanos();
         long untilNanos = latestNanos - deadlineNanos < 0 ? latestNanos : deadlineNanos;
         List<String> lines = changed.stream().map(TokenLine::of).toList();
-        return Broadcast.send(
-                ownership.view(),
-                peers,
-                peer -> peer.tokensChanged(lines, untilNanos).thenApply(done -> true),
-                (node, error) -> log.warn(
-                        "node {} has not received {} yet: {}",
-                        node,
-                        changed,
-                        error.map(Throwable::toString).orElse("")));
+        ClusterView view = ownership.view();
+        Set<String> unsaved = ConcurrentHashMap.newKeySet();
+        if (!saved) {
+            unsaved.add(view.self());
+        }
+        return Broadcast.send(view, peers, peer -> send(peer, lines, untilNanos), (node, error) -> {
+                    if (error.isEmpty()) {
+                        unsaved.add(node);
+                    } else {
+                        log.warn(
+                                "node {} has not received {} yet: {}",
+                                node,
+                                changed,
+                                error.get().getMessage());
+                    }
+                })
+                .thenApply(failed -> BroadcastResult.of(view.reachable().size(), failed, unsaved));
+    }
+
+    /** Completes with false if the node uses the change but could not save it. Its digest tells that from other faults. */
+    private CompletionStage<Boolean> send(TokenPeer peer, List<String> lines, long deadlineNanos) {
+        return peer.tokensChanged(lines, deadlineNanos).thenApply(done -> true).exceptionallyCompose(error -> {
+            if (!(Futures.cause(error) instanceof NotReady)) {
+                return CompletableFuture.failedFuture(error);
+            }
+            String digest = tokens.current().digest();
+            return peer.tokens(digest, "", deadlineNanos)
+                    .thenCompose(page -> page.digest().equals(digest)
+                            ? CompletableFuture.completedFuture(false)
+                            : CompletableFuture.failedFuture(error));
+        });
     }
 
     @Override
@@ -108,7 +133,11 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     @Override
     public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
-        return tokens.merge(lines.stream().map(TokenLine::read).toList());
+        return tokens.merge(lines.stream().map(TokenLine::read).toList()).thenAccept(saved -> {
+            if (!saved) {
+                throw new NotReady("the change is in effect but could not be written to disk", Optional.empty());
+            }
+        });
     }
 
     private List<String> others() {
@@ -156,7 +185,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
     private CompletionStage<Void> mergePage(String node, String digest, TokenPage page) {
         List<Token> read = page.tokens().stream().map(TokenLine::read).toList();
-        CompletionStage<Void> taken = tokens.merge(read);
+        CompletionStage<Void> taken = tokens.merge(read).thenAccept(saved -> {});
         return page.more() && !read.isEmpty()
                 ? taken.thenCompose(
                         done -> fetch(node, digest, read.get(read.size() - 1).id()))

@@ -10,6 +10,7 @@ public interface TokenStore {
 
     List<Token> load();
 
-    /** Replaces all persisted tokens. Completes once they are durable. */
-    CompletionStage<Void> save(List<Token> tokens);
+    /** Replaces all persisted tokens. Completes with true once they are durable, or with false if the write
+     * has failed and will be retried. */
+    CompletionStage<Boolean> save(List<Token> tokens);
 }

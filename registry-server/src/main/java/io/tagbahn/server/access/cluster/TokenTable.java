@@ -30,6 +30,7 @@ public final class TokenTable {
     private final int tokensMax;
     private final InstantSource clock;
     private volatile TokenSet current;
+    private CompletableFuture<Boolean> saved = CompletableFuture.completedFuture(true);
 
     /** @param tokensMax maximum number of tokens; further ones are rejected */
     public TokenTable(TokenStore store, int tokensMax, InstantSource clock) {
@@ -44,41 +45,40 @@ public final class TokenTable {
     }
 
     /**
-     * Merges new or revoked tokens. They take effect at once, and are durable when the stage completes.
+     * Merges new or revoked tokens. They take effect at once.
      *
-     * @return fails with {@link Overloaded} if the limit would be exceeded
+     * @return whether they are on disk; fails with {@link Overloaded} if the limit would be exceeded
      */
-    CompletionStage<Void> merge(Collection<Token> tokens) {
-        TokenSet next;
-        synchronized (this) {
-            Instant now = clock.instant();
-            TokenSet before = current;
-            next = before.with(tokens.stream()
-                            .filter(token -> !TokenSet.isPurgeable(token, now))
-                            .toList())
-                    .purge(now);
-            if (next.size() > tokensMax && next.size() > before.size()) {
-                return CompletableFuture.failedFuture(new Overloaded(
-                        "this node has " + before.size() + " tokens and the limit is " + tokensMax
-                                + "; raise access.tokens",
-                        Signal.STOP,
-                        Optional.empty()));
-            }
-            if (next == before) {
-                return CompletableFuture.completedFuture(null);
-            }
-            current = next;
-            for (Token token : tokens) {
-                if (!before.token(token.id()).equals(next.token(token.id()))) {
-                    log.info(
-                            "{} is {}; {} tokens in total",
-                            token,
-                            token.info().revoked().isPresent() ? "revoked" : "known",
-                            next.size());
-                }
+    synchronized CompletionStage<Boolean> merge(Collection<Token> tokens) {
+        Instant now = clock.instant();
+        TokenSet before = current;
+        TokenSet next = before.with(tokens.stream()
+                        .filter(token -> !TokenSet.isPurgeable(token, now))
+                        .toList())
+                .purge(now);
+        if (next.size() > tokensMax && next.size() > before.size()) {
+            return CompletableFuture.failedFuture(new Overloaded(
+                    "this node has " + before.size() + " tokens and the limit is " + tokensMax
+                            + "; raise access.tokens",
+                    Signal.STOP,
+                    Optional.empty()));
+        }
+        if (next == before && (tokens.isEmpty() || saved.getNow(false))) {
+            return CompletableFuture.completedFuture(true);
+        }
+        current = next;
+        for (Token token : tokens) {
+            if (!before.token(token.id()).equals(next.token(token.id()))) {
+                log.info(
+                        "{} is {}; {} tokens in total",
+                        token,
+                        token.info().revoked().isPresent() ? "revoked" : "known",
+                        next.size());
             }
         }
-        return store.save(List.copyOf(next.all()));
+        // Under the lock, so that an older set cannot overwrite a newer one.
+        saved = store.save(List.copyOf(next.all())).toCompletableFuture();
+        return saved;
     }
 
     TokenPage page(ReplicaStatus node, String digest, String after) {

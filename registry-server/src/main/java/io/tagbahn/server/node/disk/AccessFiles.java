@@ -3,7 +3,6 @@ package io.tagbahn.server.node.disk;
 
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.cluster.TokenStore;
@@ -37,14 +36,16 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     private static final String HEADER = "tagbahn tokens 1";
 
     private final Path file;
+    private final DiskWriter writer;
     private final Optional<ReloadingTls> tls;
     private final TokenInbox inbox;
     private final ScheduledThreadPoolExecutor executor;
 
     private List<Token> latest = List.of();
-    private @Nullable CompletableFuture<Void> next;
+    private @Nullable CompletableFuture<Boolean> next;
 
-    public AccessFiles(Path dataDirectory, Optional<ReloadingTls> tls) {
+    public AccessFiles(Path dataDirectory, DiskWriter writer, Optional<ReloadingTls> tls) {
+        this.writer = writer;
         Path folder = dataDirectory.resolve(TokenInbox.FOLDER);
         this.file = folder.resolve("tokens");
         this.tls = tls;
@@ -52,22 +53,21 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         this.executor = new ScheduledThreadPoolExecutor(1, Threads.daemon("access-keeper"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
-            TokenInbox.makePrivate(folder, Files.getOwner(dataDirectory));
+            TokenInbox.createPrivateDirectory(folder);
         } catch (IOException e) {
-            throw new UncheckedIOException(folder + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create " + folder + ": " + DiskWriter.reason(e), e);
         }
     }
 
     /** Starts polling the inbox and the certificates. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public // the task ends with its executor
-    void start(TokenInbox.Importer importer) {
+    @SuppressWarnings("FutureReturnValueIgnored") // the task ends with its executor
+    public void start(TokenInbox.Importer importer) {
         executor.scheduleWithFixedDelay(() -> poll(importer), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void poll(TokenInbox.Importer importer) {
         try {
-            inbox.drain(importer);
+            inbox.drain(tokens -> importer.take(tokens) && flush());
             tls.ifPresent(ReloadingTls::refresh);
         } catch (RuntimeException e) {
             log.error("failed to poll the token inbox and the TLS certificates", e);
@@ -105,9 +105,9 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     }
 
     @Override
-    public synchronized CompletionStage<Void> save(List<Token> tokens) {
+    public synchronized CompletionStage<Boolean> save(List<Token> tokens) {
         latest = tokens;
-        CompletableFuture<Void> waiting = next;
+        CompletableFuture<Boolean> waiting = next;
         if (waiting == null) {
             waiting = new CompletableFuture<>();
             next = waiting;
@@ -115,16 +115,21 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
                 executor.execute(this::write);
             } catch (RejectedExecutionException e) {
                 next = null;
-                waiting.completeExceptionally(
-                        new RegistryFault("the node is shutting down; the token was not persisted"));
+                waiting.complete(false); // the node is shutting down
             }
         }
         return waiting;
     }
 
+    /** Writes the tokens now. Returns true if they are on disk, so that their files in the inbox can go. */
+    private boolean flush() {
+        write();
+        return writer.unsaved(DiskWriter.Content.TOKENS) == 0;
+    }
+
     private void write() {
         List<Token> tokens;
-        CompletableFuture<Void> written;
+        CompletableFuture<Boolean> written;
         synchronized (this) {
             tokens = latest;
             written = next;
@@ -136,13 +141,8 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         StringBuilder text = new StringBuilder(HEADER).append('\n');
         tokens.forEach(token -> text.append(TokenLine.of(token)).append('\n'));
         text.append(end(tokens.size())).append('\n');
-        try {
-            DataDirectory.replace(file, text.toString());
-            written.complete(null);
-        } catch (IOException e) {
-            log.error("cannot write {}; token changes are in effect but will be lost at restart", file, e);
-            written.completeExceptionally(new RegistryFault("the change is in effect but could not be persisted", e));
-        }
+        written.complete(writer.writeOrRetry(
+                DiskWriter.Content.TOKENS, file, () -> DataDirectory.replace(file, text.toString())));
     }
 
     /** Waits up to two seconds for a pending write. */

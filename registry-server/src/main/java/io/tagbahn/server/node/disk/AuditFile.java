@@ -5,14 +5,16 @@ import io.tagbahn.concurrent.Threads;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -37,13 +39,23 @@ public final class AuditFile implements Audit, AutoCloseable {
     private static final int CLOSE_SECONDS = 2;
 
     private final Path file;
+    private final DiskWriter disk;
     private final long bytesMax;
     private final int filesMax;
+    /** The entries that are not on disk yet, oldest first. */
+    private final Queue<String> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    /** One queued task is enough, because each writes all waiting entries. */
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("audit"));
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            Threads.daemon("audit"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
-    public AuditFile(Path file) {
-        this(file, BYTES_DEFAULT, FILES_DEFAULT);
+    public AuditFile(Path file, DiskWriter disk) {
+        this(file, disk, BYTES_DEFAULT, FILES_DEFAULT);
     }
 
     /**
@@ -52,8 +64,9 @@ public final class AuditFile implements Audit, AutoCloseable {
      * @param bytesMax the size at which the file is rotated
      * @param filesMax the number of rotated files to keep; {@code .1} is the newest
      */
-    public AuditFile(Path file, long bytesMax, int filesMax) {
+    public AuditFile(Path file, DiskWriter disk, long bytesMax, int filesMax) {
         this.file = file;
+        this.disk = disk;
         this.bytesMax = bytesMax;
         this.filesMax = filesMax;
         writer.allowCoreThreadTimeOut(true);
@@ -63,22 +76,47 @@ public final class AuditFile implements Audit, AutoCloseable {
     public void record(AuditEntry entry) {
         String line = entry.toJson();
         auditLog.info("{}", line);
-        try {
-            writer.execute(() -> write(line));
-        } catch (RejectedExecutionException e) {
+        if (!waiting.offer(line)) {
             log.warn("the write queue of {} is full; an audit entry appears only in this log", file);
         }
+        writer.execute(() -> disk.writeOrRetry(DiskWriter.Content.AUDIT, file, this::writeWaiting));
     }
 
-    private void write(String line) {
-        try {
+    private void writeWaiting() throws IOException {
+        for (String line = waiting.peek(); line != null; line = waiting.peek()) {
             if (size() >= bytesMax) {
                 rotate();
             }
-            Files.writeString(
-                    file, line + "\n", StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            log.error("cannot write {}; an audit entry appears only in this log", file, e);
+            append(line);
+            waiting.remove();
+        }
+    }
+
+    /** Appends a complete line or nothing. A line that a crash has cut off is ended first. */
+    private void append(String line) throws IOException {
+        String text = (endsInMidLine() ? "\n" : "") + line + "\n";
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            long size = channel.size();
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
+            try {
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+            } catch (IOException e) {
+                channel.truncate(size);
+                throw e;
+            }
+        }
+    }
+
+    private boolean endsInMidLine() throws IOException {
+        long size = size();
+        if (size == 0) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            return channel.read(last, size - 1) == 1 && last.get(0) != '\n';
         }
     }
 

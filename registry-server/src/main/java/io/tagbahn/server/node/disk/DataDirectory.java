@@ -17,9 +17,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node's directory for persistent state, locked by one process at a time. */
 public final class DataDirectory implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
     private static final String LOCK = "lock";
     private static final String NODE_ID = "node-id";
@@ -27,6 +31,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private final DiskWriter writer = new DiskWriter();
 
     private DataDirectory(Path path, FileChannel lockFile, FileLock lock) {
         this.path = path;
@@ -69,6 +74,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    public DiskWriter writer() {
+        return writer;
+    }
+
     public Path file(String name) {
         return path.resolve(name);
     }
@@ -106,22 +115,42 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Replaces a file atomically: it always has either the complete old text or the complete new text. */
     static void replace(Path file, String text) throws IOException {
+        replace(file, StandardCharsets.UTF_8.encode(text));
+    }
+
+    static void replace(Path file, ByteBuffer bytes) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
+        FileChannel channel = FileChannel.open(
+                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
+        try {
+            try (channel) {
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+                channel.force(true);
             }
-            channel.force(true);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            // A partial file would keep the last free blocks from smaller files.
+            Files.deleteIfExists(temporary);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        syncDirectoryOf(file);
+    }
+
+    /** Makes a rename survive a power failure. */
+    private static void syncDirectoryOf(Path file) {
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+            directory.force(true);
+        } catch (IOException e) {
+            log.debug("cannot sync the directory of {}; some platforms do not support it", file, e);
+        }
     }
 
     @Override
     public void close() {
         try {
             if (lockFile.isOpen()) {
+                writer.close();
                 lock.release();
                 lockFile.close();
             }

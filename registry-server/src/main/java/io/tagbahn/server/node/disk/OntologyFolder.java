@@ -8,18 +8,18 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +38,13 @@ public final class OntologyFolder implements OntologyFiles {
     private static final int HEADER_LINES = 7;
 
     private final Path folder;
+    private final DiskWriter writer;
+    /** The documents that could not be written yet, by IRI. */
+    private final Map<String, StoredDocument> unsaved = new ConcurrentHashMap<>();
 
     /** @param folder created on the first write */
-    public OntologyFolder(Path folder) {
+    public OntologyFolder(Path folder, DiskWriter writer) {
+        this.writer = writer;
         this.folder = folder;
     }
 
@@ -134,6 +138,26 @@ public final class OntologyFolder implements OntologyFiles {
 
     @Override
     public void write(OntologyHead head, byte[] document) throws IOException {
+        writer.writeOrThrow(DiskWriter.Content.ONTOLOGIES, file(head.iri()), () -> save(head, document));
+        unsaved.remove(head.iri());
+    }
+
+    @Override
+    public void writeOrRetry(OntologyHead head, byte[] document) {
+        StoredDocument stored = new StoredDocument(head, document);
+        unsaved.put(head.iri(), stored);
+        writer.writeOrRetry(DiskWriter.Content.ONTOLOGIES, file(head.iri()), () -> {
+            save(head, document);
+            unsaved.remove(head.iri(), stored);
+        });
+    }
+
+    @Override
+    public boolean isSaved(String iri) {
+        return !unsaved.containsKey(iri);
+    }
+
+    private void save(OntologyHead head, byte[] document) throws IOException {
         Files.createDirectories(folder);
         String text = String.join(
                 "\n",
@@ -148,27 +172,14 @@ public final class OntologyFolder implements OntologyFiles {
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         out.writeBytes((Sha256.of(text) + "\n").getBytes(StandardCharsets.UTF_8));
         out.writeBytes(document);
-        replace(file(head.iri()), out.toByteArray());
-    }
-
-    /** Replaces a file atomically, so that it always holds either the complete old or the complete new content. */
-    private static void replace(Path file, byte[] bytes) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DataDirectory.replace(file(head.iri()), ByteBuffer.wrap(out.toByteArray()));
     }
 
     @Override
     public Optional<byte[]> read(OntologyHead head) throws IOException {
         try {
-            StoredDocument stored = parse(Files.readAllBytes(file(head.iri())));
+            StoredDocument inMemory = unsaved.get(head.iri());
+            StoredDocument stored = inMemory != null ? inMemory : parse(Files.readAllBytes(file(head.iri())));
             return stored.head.equals(head) ? Optional.of(stored.document) : Optional.empty();
         } catch (NoSuchFileException e) {
             return Optional.empty();

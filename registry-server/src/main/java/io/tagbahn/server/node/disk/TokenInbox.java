@@ -7,11 +7,16 @@ import io.tagbahn.server.access.TokenLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,43 +48,71 @@ public final class TokenInbox {
         return new TokenInbox(dataDirectory.resolve(FOLDER).resolve("inbox"));
     }
 
-    /** Adds a token. The file is private to the owner of the data directory, even if root writes it. */
+    /** Adds a token. Only the node's user can read the file, even if root writes it. */
     public void put(Token token) throws IOException {
-        Path data = folder.resolve("..").resolve("..").normalize();
-        Files.createDirectories(data);
-        UserPrincipal owner = Files.getOwner(data);
-        makePrivate(folder.resolve("..").normalize(), owner);
-        makePrivate(folder, owner);
+        Path access = folder.resolve("..").normalize();
+        Files.createDirectories(access.resolve("..").normalize());
+        createPrivateDirectory(access);
+        createPrivateDirectory(folder);
         Path temporary = folder.resolve(token.id() + ".new");
-        Files.deleteIfExists(temporary);
-        if (isPosix(folder)) {
-            Files.createFile(
-                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try {
+            Files.deleteIfExists(temporary);
+            Files.createFile(temporary, permissions(temporary, "rw-------"));
+            Files.writeString(
+                    temporary,
+                    TokenLine.of(token) + "\n",
+                    StandardOpenOption.SYNC,
+                    StandardOpenOption.WRITE,
+                    LinkOption.NOFOLLOW_LINKS);
+            handOver(temporary, "rw-rw----");
+            Files.move(temporary, folder.resolve(token.id() + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
         }
-        Files.writeString(temporary, TokenLine.of(token) + "\n", StandardCharsets.UTF_8);
-        setOwner(temporary, owner);
-        Files.move(temporary, folder.resolve(token.id() + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    static void makePrivate(Path directory, UserPrincipal owner) throws IOException {
+    static void createPrivateDirectory(Path directory) throws IOException {
         if (Files.notExists(directory)) {
-            Files.createDirectories(directory);
-            if (isPosix(directory)) {
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-            }
-            setOwner(directory, owner);
+            Files.createDirectories(directory, permissions(directory, "rwx------"));
+            handOver(directory, "rwxrwx---");
         }
     }
 
-    /** Changes a file's owner, so that the node can read a file that root created. */
-    private static void setOwner(Path file, UserPrincipal owner) throws IOException {
-        if (!Files.getOwner(file).equals(owner)) {
-            Files.setOwner(file, owner);
+    private static FileAttribute<?>[] permissions(Path file, String permissions) {
+        return isUnix(file)
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+
+    /**
+     * Makes a file that root has created usable by the node. It goes to the owner of its directory. If that is root too,
+     * it goes to the group that may write there, as with the {@code fsGroup} of Kubernetes. Other users keep their
+     * files.
+     */
+    private static void handOver(Path file, String groupPermissions) throws IOException {
+        if (!isUnix(file) || !belongsToRoot(file)) {
+            return;
+        }
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        PosixFileAttributes parent = Files.readAttributes(directory, PosixFileAttributes.class);
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (!belongsToRoot(directory)) {
+            view.setOwner(parent.owner());
+        } else if (parent.permissions().contains(PosixFilePermission.GROUP_WRITE)) {
+            view.setGroup(parent.group());
+            view.setPermissions(PosixFilePermissions.fromString(groupPermissions));
         }
     }
 
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    private static boolean belongsToRoot(Path file) throws IOException {
+        return Files.getAttribute(file, "unix:uid").equals(0);
+    }
+
+    private static boolean isUnix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
     /** Receives the tokens found in the inbox. */

@@ -25,7 +25,7 @@ public interface OntologyPeer {
     /**
      * Notifies the node of a change, which it then fetches from the sender.
      *
-     * @return true once the node has activated this version or a newer one
+     * @return completes once the node has activated this version or a newer one; false if it has that only in memory
      */
     CompletionStage<Boolean> ontologyChanged(String sender, OntologyHead head, long deadlineNanos);
 }

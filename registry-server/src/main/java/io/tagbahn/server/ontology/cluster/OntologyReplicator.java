@@ -6,14 +6,17 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Broadcast;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.ontology.OntologyRepository;
+import io.tagbahn.server.ontology.OntologyRepository.IfUnwritable;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
@@ -24,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +74,8 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     private final RandomGenerator random;
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
 
+    private final MissedChanges missed = new MissedChanges();
+
     private volatile boolean synced;
     /** Used by one round at a time. */
     private volatile Duration untilSynced = UNTIL_SYNCED;
@@ -107,6 +113,19 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         return repository.isLoaded() && (synced || ownership.view().isAlone());
     }
 
+    /** Returns false if this node may lack an acknowledged change. It then starts to catch up. */
+    public boolean isCurrent() {
+        ClusterView view = ownership.view();
+        compareWithReturnedMembers(view);
+        return missed.isEmpty(repository.active(), view, ticker.getAsLong());
+    }
+
+    private void compareWithReturnedMembers(ClusterView view) {
+        for (String node : missed.startComparisons(view)) {
+            compare(node).whenComplete((done, error) -> missed.comparisonEnded());
+        }
+    }
+
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
     public OntologyRepository repository() {
         return repository;
@@ -122,24 +141,50 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
      * Activates a change on this node and on all reachable nodes.
      *
      * @param admission runs before anything changes, and may throw to abort the change
-     * @return the nodes that do not have the change yet
      */
-    public CompletionStage<List<String>> replicate(
+    public CompletionStage<BroadcastResult> replicate(
             OntologyHead head, byte[] document, Runnable admission, long deadlineNanos) {
-        return repository.apply(head, document, admission).thenCompose(taken -> broadcast(head, deadlineNanos));
+        IfUnwritable ifUnwritable = ownership.view().isAlone() ? IfUnwritable.REJECT : IfUnwritable.USE_FROM_MEMORY;
+        return repository
+                .apply(head, document, admission, ifUnwritable)
+                .thenCompose(taken -> broadcast(head, deadlineNanos));
     }
 
-    private CompletionStage<List<String>> broadcast(OntologyHead head, long deadlineNanos) {
+    private CompletionStage<BroadcastResult> broadcast(OntologyHead head, long deadlineNanos) {
         ClusterView view = ownership.view();
+        Set<String> unsaved = ConcurrentHashMap.newKeySet();
+        if (!repository.isSaved(head.iri())) {
+            unsaved.add(view.self());
+        }
         return Broadcast.send(
-                view,
-                peers,
-                peer -> peer.ontologyChanged(view.self(), head, deadlineNanos),
-                (node, error) -> log.warn(
-                        "node {} has not activated ontology {} yet{}",
-                        node,
-                        head.iri(),
-                        error.map(cause -> ": " + cause).orElse("")));
+                        view, peers, peer -> peer.ontologyChanged(view.self(), head, deadlineNanos), (node, error) -> {
+                            if (error.isEmpty()) {
+                                unsaved.add(node);
+                            } else {
+                                log.warn(
+                                        "node {} has not activated ontology {} yet: {}",
+                                        node,
+                                        head.iri(),
+                                        error.get().getMessage());
+                                announceAgain(node, head, ticker.getAsLong() + 2 * interval.toNanos());
+                            }
+                        })
+                .thenApply(failed -> BroadcastResult.of(view.reachable().size(), failed, unsaved));
+    }
+
+    /** Repeats an announcement while it cannot be delivered, until anti-entropy has had its turn. */
+    private void announceAgain(String node, OntologyHead head, long untilNanos) {
+        timer.after(RETRY, () -> {
+            if (!closed && untilNanos - ticker.getAsLong() > 0) {
+                peer(node)
+                        .ifPresent(peer -> peer.ontologyChanged(ownership.view().self(), head, untilNanos)
+                                .whenComplete((saved, error) -> {
+                                    if (error != null && Futures.cause(error) instanceof Unreachable) {
+                                        announceAgain(node, head, untilNanos);
+                                    }
+                                }));
+            }
+        });
     }
 
     /** Fetches a change from another node and activates it. Returns true once it or a newer one is active. */
@@ -224,6 +269,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             timer.after(next(), this::round);
             return;
         }
+        compareWithReturnedMembers(ownership.view());
         List<CompletionStage<?>> calls = new ArrayList<>();
         List<String> answered = new ArrayList<>();
         for (String node : others) {
@@ -290,9 +336,11 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     }
 
     private CompletionStage<Void> fetchNewer(String node, OntologySet set, OntologyHeads heads) {
+        missed.retain(node, heads.heads(), ticker.getAsLong());
         CompletionStage<Void> all = CompletableFuture.completedFuture(null);
         for (OntologyHead head : heads.heads()) {
             if (!set.has(head)) {
+                missed.add(head, node, ticker.getAsLong());
                 all = all.thenCompose(done -> fetch(node, head, ticker.getAsLong() + FETCH.toNanos()))
                         .handle((taken, error) -> {
                             if (error != null && !closed) {
@@ -339,7 +387,14 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
 
     @Override
     public CompletionStage<Boolean> ontologyChanged(String sender, OntologyHead head, long deadlineNanos) {
-        return fetch(sender, head, deadlineNanos);
+        missed.add(head, sender, deadlineNanos);
+        return fetch(sender, head, deadlineNanos)
+                .whenComplete((active, error) -> {
+                    if (error != null) {
+                        missed.add(head, sender, ticker.getAsLong());
+                    }
+                })
+                .thenApply(active -> repository.isSaved(head.iri()));
     }
 
     @Override

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.concurrent.ThreadScheduler;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the writes to the data directory on the caller's thread. Counts and logs those that fail, and retries them with
+ * backoff. Only the latest write of a file is retried. Thread-safe; writes of one {@link Content} never overlap.
+ */
+public final class DiskWriter implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(DiskWriter.class);
+
+    private static final Duration RETRY_MIN = Duration.ofMillis(250);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+
+    /** What a file holds. The names are metric labels. */
+    public enum Content {
+        ONTOLOGIES,
+        TOKENS,
+        AUDIT,
+        MEMBERS
+    }
+
+    /** Writes a file. May run more than once. */
+    @FunctionalInterface
+    interface Write {
+        void run() throws IOException;
+    }
+
+    private static final class Backlog {
+        final Map<Path, Write> unsaved = new ConcurrentHashMap<>();
+        final LongAdder failures = new LongAdder();
+        boolean retrying;
+    }
+
+    private final Map<Content, Backlog> backlogs =
+            Stream.of(Content.values()).collect(Collectors.toMap(Function.identity(), content -> new Backlog()));
+    private final ThreadScheduler timer = new ThreadScheduler("disk-retry", ThreadScheduler.OnClose.REJECT);
+
+    private Backlog backlog(Content content) {
+        return Objects.requireNonNull(backlogs.get(content));
+    }
+
+    /** Writes a file once, for a change that is abandoned if it cannot be saved. */
+    void writeOrThrow(Content content, Path file, Write write) throws IOException {
+        Backlog backlog = backlog(content);
+        synchronized (backlog) {
+            try {
+                write.run();
+            } catch (IOException e) {
+                backlog.failures.increment();
+                if (!backlog.unsaved.containsKey(file)) {
+                    log.error("cannot write {}: {}", file, reason(e));
+                }
+                throw new IOException(reason(e), e);
+            }
+            if (backlog.unsaved.remove(file) != null) {
+                log.info("saved {} after earlier failures", file);
+            }
+        }
+    }
+
+    /** Writes a file, or else retries in the background. Returns true if it is saved now. */
+    boolean writeOrRetry(Content content, Path file, Write write) {
+        Backlog backlog = backlog(content);
+        synchronized (backlog) {
+            try {
+                writeOrThrow(content, file, write);
+                return true;
+            } catch (IOException e) {
+                backlog.unsaved.put(file, write);
+                if (!backlog.retrying) {
+                    backlog.retrying = true;
+                    scheduleRetry(content, RETRY_MIN);
+                }
+                return false;
+            }
+        }
+    }
+
+    private void scheduleRetry(Content content, Duration delay) {
+        try {
+            timer.after(delay, () -> retryWithBackoff(content, delay));
+        } catch (RejectedExecutionException e) {
+            log.debug("not retrying, because the node is stopping", e);
+        }
+    }
+
+    private void retryWithBackoff(Content content, Duration waited) {
+        Backlog backlog = backlog(content);
+        synchronized (backlog) {
+            retry(content);
+            backlog.retrying = !backlog.unsaved.isEmpty();
+            if (backlog.retrying) {
+                Duration twice = waited.multipliedBy(2);
+                scheduleRetry(content, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX);
+            }
+        }
+    }
+
+    private void retry(Content content) {
+        Backlog backlog = backlog(content);
+        synchronized (backlog) {
+            Map.copyOf(backlog.unsaved).forEach((file, write) -> writeOrRetry(content, file, write));
+        }
+    }
+
+    /** Returns the number of failed writes, including retries. */
+    public long failures(Content content) {
+        return backlog(content).failures.sum();
+    }
+
+    /** Returns the number of files whose latest content is only in memory. */
+    public int unsaved(Content content) {
+        return backlog(content).unsaved.size();
+    }
+
+    /** Describes an error. The JDK gives some errors only a class name and a path. */
+    static String reason(IOException error) {
+        if (error instanceof AccessDeniedException) {
+            return "permission denied";
+        } else if (error instanceof NoSuchFileException) {
+            return "no such file or directory";
+        } else if (error instanceof FileAlreadyExistsException exists) {
+            return exists.getFile() + " is not a directory";
+        } else if (error instanceof FileSystemException failure && failure.getReason() != null) {
+            return failure.getReason();
+        }
+        return String.valueOf(error.getMessage());
+    }
+
+    /** Tries the unsaved files once more. */
+    @Override
+    public void close() {
+        timer.close();
+        for (Content content : Content.values()) {
+            retry(content);
+            backlog(content).unsaved.keySet().forEach(file -> log.error("the latest changes to {} are lost", file));
+        }
+    }
+}
