@@ -18,6 +18,7 @@
   <modules>
     <module>testing</module>
     <module>plain-java</module>
+    <module>openapi-client</module>
     <module>grpc</module>
     <module>grpc-example</module>
     <module>spring-cloud</module>
