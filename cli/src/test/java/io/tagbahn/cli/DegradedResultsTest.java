@@ -42,14 +42,12 @@ class DegradedResultsTest {
             client.register("cards", "10.0.0.1:80");
             Registration leaving = client.register("cards", "10.0.0.2:80");
             await().atMost(PATIENCE).until(() -> cards.hosts().size() == 2);
-            for (int port = 1; port <= 10; port++) {
-                client.advertise(new RegisterRequest(
-                        Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.3:" + port)),
-                        List.of(),
-                        Optional.of(Duration.ofSeconds(2)),
-                        RegisterMode.REPLACE,
-                        OptionalLong.empty()));
-            }
+            client.advertise(new RegisterRequest(
+                    Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.3:80")),
+                    List.of(),
+                    Optional.of(Duration.ofSeconds(2)),
+                    RegisterMode.REPLACE,
+                    OptionalLong.empty()));
             await().atMost(PATIENCE).until(() -> client.discover("cards").degraded());
 
             leaving.close();

@@ -16,6 +16,7 @@ final class SelfPreservation {
 
     private final SelfPreservationConfig config;
     private volatile @Nullable ExpiryPause pause;
+    private long limitNanos;
     private long endsNanos;
     private long heartbeatIntervalNanos;
 
@@ -38,7 +39,7 @@ final class SelfPreservation {
         return config.holdLeases() * leaseNanos;
     }
 
-    /** Starts, shortens or ends a pause. */
+    /** Starts a pause, moves its end, or ends it. */
     void update(LeaseCensus census, long nowNanos) {
         boolean massLoss = census.silent() >= config.leasesMin()
                 && 100L * census.silent() > (long) config.percent() * census.total()
@@ -46,13 +47,16 @@ final class SelfPreservation {
         if (pause == null) {
             if (massLoss) {
                 long holdNanos = holdNanos(census.typicalNanos());
-                endsNanos = nowNanos + holdNanos;
+                limitNanos = nowNanos + holdNanos;
+                endsNanos = limitNanos;
                 heartbeatIntervalNanos = census.typicalNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
                 pause = new ExpiryPause(census.silent(), census.total(), Duration.ofNanos(holdNanos));
             }
         } else if (census.silent() == 0 || nowNanos - endsNanos >= 0) {
             pause = null;
-        } else if (!massLoss && endsNanos - nowNanos > heartbeatIntervalNanos) {
+        } else if (massLoss) {
+            endsNanos = limitNanos; // the heartbeats may have come back only briefly
+        } else if (endsNanos - nowNanos > heartbeatIntervalNanos) {
             endsNanos = nowNanos + heartbeatIntervalNanos;
         }
     }

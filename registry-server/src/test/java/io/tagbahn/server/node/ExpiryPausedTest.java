@@ -31,7 +31,6 @@ class ExpiryPausedTest {
 
     private static final String BOOK = "http://example.org/shop#Book";
     private static final String GAME = "http://example.org/shop#Game";
-    private static final int DEAD = 20;
 
     private static final Map<String, String> SETTINGS = Map.of(
             "lease.self-preservation-min", "1",
@@ -49,10 +48,10 @@ class ExpiryPausedTest {
             TestingWeb web = new TestingWeb(cluster.node("n1").httpAddress().orElseThrow());
             assertThat(web.get("/v1/instances").json().has("degradedReason")).isFalse();
             assertThat(sparql(web, "ASK { ?s ?p ?o }").status()).isEqualTo(200); // loads Jena before the pause starts
-            for (int i = 0; i < DEAD; i++) {
-                caller.register(new RegisterQuery(instance("i" + i, "books", "10.0.0.1", 80 + i), List.of(BOOK))
-                        .setLeaseMillis(2_000));
-            }
+            caller.register(
+                    new RegisterQuery(instance("alive", "films", "10.0.0.2", 80), List.of()).setLeaseMillis(600_000));
+            caller.register(
+                    new RegisterQuery(instance("dead", "books", "10.0.0.1", 80), List.of(BOOK)).setLeaseMillis(2_000));
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> cluster.ids().stream().allMatch(id -> isPaused(cluster.node(id))));
 
@@ -120,7 +119,7 @@ class ExpiryPausedTest {
     private static void checkWatch(TestingCaller caller) {
         WatchQuery query = new WatchQuery(WatchTarget.serviceTags(List.of("games")));
         String token = caller.watch(query).getToken();
-        caller.register(instance("new", "games", "10.0.0.2", 80));
+        caller.register(instance("alive", "games", "10.0.0.2", 80));
 
         // A result that may be incomplete would be held back for 6 s.
         WatchResult next = caller.watch(query.setToken(token).setWaitMillis(5_000));

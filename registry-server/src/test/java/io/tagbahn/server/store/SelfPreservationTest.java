@@ -137,6 +137,20 @@ class SelfPreservationTest {
     }
 
     @Test
+    void pauseContinuesIfTheLossGrowsAgain() {
+        silence(40, 100);
+        run(2_000);
+        beating = instance -> instance >= 40 && instance < 60; // 40 more will be silent from 1.1 s later
+        run(800);
+        for (int i = 0; i < 30; i++) {
+            store.heartbeat(List.of(lease(i)), now());
+        }
+        run(3_000);
+
+        assertThat(store.instanceCount()).isEqualTo(100);
+    }
+
+    @Test
     void oneReturningInstanceDoesNotEndThePause() {
         silence(100, 100);
         run(4_000);
