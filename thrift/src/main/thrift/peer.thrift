@@ -295,6 +295,25 @@ struct TokenPage {
   4: required bool more
 }
 
+/** A status override, or its clearing if the status is UP. */
+struct OverrideCopy {
+  1: required string instanceId
+  2: required Word word
+  /** How long the sender has not heard of the instance being registered. */
+  3: required i64 absentMillis
+}
+
+/** A page of the responding node's status overrides, ordered by instance id, and its clocks. */
+struct OverridePage {
+  /** Empty if the caller sent the same digest. */
+  1: required list<OverrideCopy> copies
+  2: required bool more
+  /** The system clock, in milliseconds since the epoch. */
+  3: required i64 wallMillis
+  /** The hybrid logical clock, in the same unit. */
+  4: required i64 hybridMillis
+}
+
 service Peer {
 
   NodeView hello(1: required Caller caller)
@@ -367,6 +386,25 @@ service Peer {
    * the first) is the caller.
    */
   Compared compare(1: required Caller caller, 2: required i32 rank, 3: required list<i64> buckets)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Returns the receiver's status override of an instance; its version is 0 if there is none. */
+  Word overrideOf(1: required Caller caller, 2: required string instanceId)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Merges a status override. Returns true once it or a newer one is on disk, and false if it is only in memory. */
+  bool storeOverride(1: required Caller caller, 2: required string instanceId, 3: required Word word)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /**
+   * Returns the receiver's status overrides whose instance ids follow `after`.
+   *
+   * @param digest of the caller's overrides; 0 to get the page in any case
+   */
+  OverridePage overrides(1: required Caller caller, 2: required i64 digest, 3: string after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -252,7 +252,7 @@ final class LeaseKeeper {
         }
         LeaseData sent = lease.wanted;
         lease.inFlight = true;
-        lease.generationSent = Math.max(lease.generationSent, sent.generation());
+        lease.recordSent(sent.generation());
         long sentAtNanos = nanos.getAsLong();
         calls.register(sent)
                 .whenComplete((grant, error) -> post(() -> {
@@ -271,6 +271,7 @@ final class LeaseKeeper {
     private void granted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
         RegistrationState before = lease.state;
         lease.accepted = Optional.of(sent);
+        lease.generationKnown = sent.generation();
         lease.grant = Optional.of(grant);
         lease.known = true;
         lease.lastCallAtNanos = sentAtNanos;
@@ -300,6 +301,10 @@ final class LeaseKeeper {
     private void failed(LeaseState lease, LeaseData sent, RegistryException error) {
         if (error instanceof StaleGeneration stale) {
             stale(lease, sent, stale);
+        } else if (error instanceof InvalidArgument invalid
+                && invalid.field().equals("generation")
+                && lease.lowerGeneration(sent.generation())) {
+            send(lease);
         } else if (error instanceof InvalidArgument || error instanceof InvalidServiceName) {
             invalid(lease, sent, error);
         } else if (error instanceof Unauthorized && lease.accepted.isEmpty()) {
@@ -319,6 +324,7 @@ final class LeaseKeeper {
             send(lease);
         } else if (ours && lease.raises < RAISES_MAX) {
             lease.raises++;
+            lease.generationKnown = Math.max(lease.generationKnown, stale.current());
             generations.raise(stale.current());
             lease.wanted = lease.wanted.withGeneration(generations.next());
             send(lease);

@@ -33,6 +33,10 @@ final class LeaseState {
     boolean known;
     /** The highest generation that may have reached the registry; 0 if none was sent. */
     long generationSent;
+    /** The highest generation that the registry has confirmed or reported; 0 if none. */
+    long generationKnown;
+    /** The value of {@link #generationSent} before the last call. */
+    private long generationSentBefore;
     /** When the last successful renewal was sent. */
     long renewedAtNanos;
 
@@ -63,6 +67,30 @@ final class LeaseState {
     void recordCall(long nowNanos) {
         callGapNanos = nowNanos - lastCallAtNanos;
         lastCallAtNanos = nowNanos;
+    }
+
+    void recordSent(long generation) {
+        generationSentBefore = generationSent;
+        generationSent = Math.max(generationSent, generation);
+    }
+
+    /**
+     * Falls back to counting generations, because the registry has rejected one as too far ahead of its clock. If the
+     * new one is too low, the registry reports its own, and the next fallback exceeds that.
+     *
+     * @return false if no lower generation is possible
+     */
+    boolean lowerGeneration(long rejected) {
+        long lowered = generationKnown + 1;
+        if (lowered >= rejected) {
+            return false;
+        }
+        generationSent = generationSentBefore < rejected ? generationSentBefore : generationKnown;
+        wanted = wanted.withGeneration(lowered);
+        for (int left = waiters.size(); left > 0; left--) {
+            waiters.add(new Waiter(lowered, waiters.remove().answer()));
+        }
+        return true;
     }
 
     void cancelRetry() {

@@ -37,6 +37,9 @@ final class InMemoryRegistry {
     final List<Duration> registeredAt = new ArrayList<>();
 
     final Set<String> refusedTags = new LinkedHashSet<>();
+    /** Higher generations are rejected as ahead of the clock. */
+    long generationMax = Long.MAX_VALUE;
+
     int heartbeats;
 
     private final LongSupplier nanos;
@@ -50,6 +53,9 @@ final class InMemoryRegistry {
         InstanceId id = request.instance().id();
         Entry known = entries.get(id);
         long generation = request.generation().orElseThrow();
+        if (generation > generationMax) {
+            throw new InvalidArgument("generation", "must be between 1 and " + generationMax);
+        }
         Set<String> tags = new LinkedHashSet<>();
         request.tags().stream().map(Tag::spelling).forEach(tags::add);
         for (String refused : refusedTags) {

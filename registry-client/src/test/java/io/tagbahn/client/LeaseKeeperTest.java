@@ -285,6 +285,19 @@ class LeaseKeeperTest {
     }
 
     @Test
+    void registersAndUpdatesAlthoughTheRegistrysClockIsSlow() {
+        client.registry.generationMax = 1_000;
+        client.registry.tombstones.put(BOOKS.id(), 500L);
+        Registration registration = registered("urn:a");
+        CompletableFuture<LeaseGrant> update = client.keeper.updateTags(registration.lease(), tags("urn:b"));
+        client.timer.run(LEASE.multipliedBy(2));
+
+        assertThat(update).isCompletedWithValueMatching(grant -> grant.generation() == 502);
+        assertThat(client.registry.tags(BOOKS.id())).containsExactly("urn:b");
+        assertThat(events.told).containsExactly("registered");
+    }
+
+    @Test
     void refusedRegistrationEnds() {
         client.nodes.get(0).rejection = Optional.of(new Unauthorized("no"));
         Registration registration = client.keeper.keep(BOOKS, tags(), events);

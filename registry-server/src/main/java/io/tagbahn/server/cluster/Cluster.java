@@ -21,7 +21,9 @@ import io.tagbahn.server.cluster.repair.AntiEntropy;
 import io.tagbahn.server.cluster.repair.AntiEntropySchedule;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
 import io.tagbahn.server.cluster.repair.HintedHandoff;
+import io.tagbahn.server.cluster.repair.OverrideRepair;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
@@ -32,6 +34,8 @@ import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.Now;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -63,6 +68,9 @@ public final class Cluster implements AutoCloseable {
     private final WriteCoordinator coordinator;
     private final AntiEntropySchedule antiEntropy;
     private final HintedHandoff handoff;
+    private final PauseGuard pauses;
+    private final OverrideRepair overrides;
+    private final InstantSource hybridClock;
     private final Decommission decommission;
     private final HedgeDelay hedgeDelay = new HedgeDelay();
     private final HotKeys hotKeys;
@@ -96,11 +104,15 @@ public final class Cluster implements AutoCloseable {
         this.ownership = new Ownership(self, membership, config, local, timer, ticker);
         ChangeLogServer logServer = new ChangeLogServer(changeLogs, ownership, timer, ticker);
         changeLogs.onWakeNeeded(logServer::wakeSoon);
+        this.pauses = new PauseGuard(config.peerTimeout(), timer, ticker);
+        Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
+        this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
         this.peers = new Replicas(
-                new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax()), connections);
+                new InProcessReplica(self, local, ownership, logServer, pauses, config.copyBytesMax()), connections);
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(
-                local, ownership, peers, hints, transfer, config.peerTimeout(), timer, ticker, clock);
+                local, ownership, peers, hints, transfer, pauses, config.peerTimeout(), timer, ticker, hybridClock);
+        this.overrides = new OverrideRepair(ownership, local, peers, pauses, timer, now, random);
         this.antiEntropy = new AntiEntropySchedule(
                 new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
@@ -120,7 +132,9 @@ public final class Cluster implements AutoCloseable {
         ownership.start(
                 peers,
                 new StateTransfer(ownership, local, peers, timer, ticker, random),
-                () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean));
+                () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
+        pauses.start();
+        overrides.start();
         handoff.start();
         antiEntropy.start();
     }
@@ -135,7 +149,13 @@ public final class Cluster implements AutoCloseable {
                 antiEntropy.done(),
                 antiEntropy.failed(),
                 antiEntropy.copies(),
-                hints.count());
+                hints.count(),
+                overrides.skew().largest());
+    }
+
+    /** Returns the clock that orders writes. Unlike the wall clock, it agrees across nodes and does not step back. */
+    public InstantSource hybridClock() {
+        return hybridClock;
     }
 
     /** Returns this node's own replica, which serves the calls of other nodes. */
@@ -233,6 +253,8 @@ public final class Cluster implements AutoCloseable {
     /** Stops at once. Without a prior {@link #leave}, the other nodes see a crash. */
     @Override
     public void close() {
+        pauses.close();
+        overrides.close();
         handoff.close();
         coordinator.close();
         antiEntropy.close();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import java.time.Duration;
+
 /**
  * A snapshot of this node's replication statistics. Counts are totals since the start.
  *
@@ -12,6 +14,7 @@ package io.tagbahn.server.cluster;
  * @param repairsFailed anti-entropy rounds that ended early
  * @param repairedCopies copies that anti-entropy sent, removed or moved
  * @param hintsWaiting hints queued for other nodes now
+ * @param clockSkew the largest measured difference between the wall clocks of this node and another
  */
 public record ClusterStats(
         double share,
@@ -21,4 +24,5 @@ public record ClusterStats(
         long repairs,
         long repairsFailed,
         long repairedCopies,
-        int hintsWaiting) {}
+        int hintsWaiting,
+        Duration clockSkew) {}

@@ -10,10 +10,12 @@ import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.RecordPage;
 import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -22,9 +24,12 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.BatchLimits;
@@ -40,6 +45,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,18 +56,28 @@ final class InProcessReplica implements Replica {
     /** Maximum instance digests in one anti-entropy response. Further buckets are left to the next round. */
     private static final int DIGESTS_MAX = 20_000;
 
+    private static final int OVERRIDES_PER_PAGE_MAX = 1_000;
+
     private final String id;
     private final LocalStore local;
     private final Ownership ownership;
     private final ChangeLogServer changeLogs;
+    private final PauseGuard pauses;
     private final int copyBytesMax;
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
-    InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
+    InProcessReplica(
+            String id,
+            LocalStore local,
+            Ownership ownership,
+            ChangeLogServer changeLogs,
+            PauseGuard pauses,
+            int copyBytesMax) {
         this.id = id;
         this.local = local;
         this.ownership = ownership;
         this.changeLogs = changeLogs;
+        this.pauses = pauses;
         this.copyBytesMax = copyBytesMax;
     }
 
@@ -82,6 +98,9 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest request, long deadlineNanos) {
+        if (request.isUnversioned() && pauses.isResuming()) {
+            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        }
         if (request instanceof WriteRequest.Registration registration) {
             return local.write(request.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {
                 RegisterResult registered = store.register(registration.command(), now);
@@ -250,6 +269,32 @@ final class InProcessReplica implements Replica {
                     ownership.compared(requester, rank, rejections, different.isEmpty());
                     return new CompareResponse(node, different, instanceDigests);
                 });
+    }
+
+    @Override
+    public CompletionStage<StatusOverride> override(InstanceId instance, long deadlineNanos) {
+        return local.write(deadlineNanos, (store, now) -> store.overrides().newest(instance));
+    }
+
+    @Override
+    public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
+        return local.storeOverride(instance, override, deadlineNanos);
+    }
+
+    @Override
+    public CompletionStage<OverridePage> overrides(
+            OptionalLong digest, Optional<InstanceId> after, long deadlineNanos) {
+        return local.write(deadlineNanos, (store, now) -> {
+            List<OverrideCopy> next = new ArrayList<>();
+            if (!digest.equals(OptionalLong.of(store.overrides().digest()))) {
+                store.overrides().visit(after, now, copy -> next.add(copy) && next.size() <= OVERRIDES_PER_PAGE_MAX);
+            }
+            List<OverrideCopy> page =
+                    BatchLimits.first(next, OVERRIDES_PER_PAGE_MAX, copyBytesMax, BatchLimits::bytesOf);
+            ClockReading clock =
+                    new ClockReading(now.epochMillis(), store.clock().millis(now));
+            return new OverridePage(page, page.size() < next.size(), clock);
+        });
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.tagbahn.server.service.Services;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchStats;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class NodeMetrics {
             Supplier<Optional<DnsStats>> dns,
             Optional<ClusterKeys> keys) {}
 
-    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0);
+    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0, Duration.ZERO);
     private static final DnsStats NO_DNS = new DnsStats(0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0);
     private static final HttpStats NO_HTTP = new HttpStats(0, 0, 0, 0, 0, Map.of(), Map.of());
 
@@ -216,6 +217,10 @@ final class NodeMetrics {
                 "tagbahn_hints_waiting",
                 "Hints (writes for unreachable nodes) waiting for handoff.",
                 ClusterStats::hintsWaiting);
+        clusterGauge(
+                "tagbahn_clock_skew_seconds",
+                "Largest difference between this node's clock and another node's.",
+                stats -> stats.clockSkew().toMillis() / 1e3);
         for (MemberState state : MemberState.values()) {
             metrics.gauge(
                     "tagbahn_members",

@@ -63,6 +63,10 @@ public sealed interface Change {
             return instance.id();
         }
 
+        public RecordCopy withOverride(StatusOverride newOverride) {
+            return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict);
+        }
+
         /** Returns this copy with its remaining lease time reduced by a delay. */
         public RecordCopy after(long millis) {
             return new RecordCopy(

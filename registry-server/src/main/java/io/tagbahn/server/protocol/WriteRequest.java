@@ -10,6 +10,12 @@ public sealed interface WriteRequest {
 
     InstanceId id();
 
+    /** Returns true if the request has no generation or version, so that applying it late could undo a newer one. */
+    default boolean isUnversioned() {
+        return this instanceof StatusChange
+                || (this instanceof Deregistration removal && removal.lease().generation() == 0);
+    }
+
     /** Registers an instance, or adds or removes tags. */
     record Registration(RegisterCommand command) implements WriteRequest {
         @Override
@@ -26,6 +32,6 @@ public sealed interface WriteRequest {
         }
     }
 
-    /** Sets a status override. */
+    /** Sets a status override. Sent only to and by nodes of older versions. */
     record StatusChange(InstanceId id, InstanceStatus status, String reason) implements WriteRequest {}
 }

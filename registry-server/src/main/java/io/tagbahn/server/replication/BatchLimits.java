@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
@@ -65,6 +66,11 @@ public final class BatchLimits {
     /** Returns an upper bound on the encoded size of an instance id. */
     public static long bytesOf(InstanceId id) {
         return TEXT_BYTES + Utf8.length(id.value());
+    }
+
+    /** Returns an upper bound on the encoded size of a status override. */
+    public static long bytesOf(OverrideCopy copy) {
+        return bytesOf(copy.id()) + Utf8.length(copy.override().reason()) + 4 * Long.BYTES;
     }
 
     /** Returns an upper bound on the encoded size of an instance digest. */

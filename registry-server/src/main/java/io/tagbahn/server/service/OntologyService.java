@@ -24,7 +24,6 @@ import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,6 @@ public final class OntologyService {
     private final Supplier<Cluster> cluster;
     private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
-    private final InstantSource clock;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
     /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
@@ -66,13 +64,11 @@ public final class OntologyService {
             RequestGuard guard,
             Supplier<Cluster> cluster,
             Supplier<OntologyReplicator> replicator,
-            ServiceLimits limits,
-            InstantSource clock) {
+            ServiceLimits limits) {
         this.guard = guard;
         this.cluster = cluster;
         this.replicator = replicator;
         this.limits = limits;
-        this.clock = clock;
     }
 
     private OntologyRepository repository() {
@@ -227,7 +223,7 @@ public final class OntologyService {
 
     /**
      * Assigns a version when a change is admitted, so that the later of two changes wins however long each takes. The
-     * version exceeds the one known here and is at least the wall clock, which orders concurrent changes on different
+     * version exceeds the one known here and is at least the hybrid clock, which orders concurrent changes on different
      * nodes.
      */
     private long nextVersion(Iri iri) {
@@ -236,7 +232,10 @@ public final class OntologyService {
                 .head(iri.value())
                 .map(OntologyHead::version)
                 .orElse(0L);
-        return changing.merge(iri, Math.max(known + 1, clock.millis()), (last, least) -> Math.max(last + 1, least));
+        return changing.merge(
+                iri,
+                Math.max(known + 1, cluster.get().hybridClock().millis()),
+                (last, least) -> Math.max(last + 1, least));
     }
 
     private static OntologyReceipt receipt(

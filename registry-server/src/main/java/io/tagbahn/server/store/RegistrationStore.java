@@ -13,6 +13,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistrationStore {
 
-    /** How far a generation may be ahead of this node's clock. */
+    /** How far a generation may be ahead of the {@link HybridClock}. */
     public static final Duration GENERATION_AHEAD_MAX = Duration.ofMinutes(5);
 
     /** Most leases that one tick expires, so that a mass expiry does not block other writes. */
@@ -78,7 +79,7 @@ public final class RegistrationStore {
     public RegisterResult register(RegisterCommand command, Now now) {
         InstanceId id = command.instance().id();
         StoredInstance known = state.find(id);
-        checkAhead("generation", command.generation().orElse(0), now);
+        checkAhead("generation", id, command.generation().orElse(0), now);
         if (command.mode() == RegisterMode.REPLACE) {
             long newest = known == null ? state.tombstones.newest(id, now.nanos()) : known.generation();
             // If only postings are stored, the record of the same generation may have been lost in transit.
@@ -94,9 +95,9 @@ public final class RegistrationStore {
         return amend(known, command, generation, now);
     }
 
-    private static long generation(RegisterCommand command, long newest, long lowest, Now now) {
+    private long generation(RegisterCommand command, long newest, long lowest, Now now) {
         if (command.generation().isEmpty()) {
-            return Math.max(newest + 1, now.epochMillis());
+            return state.clock.after(newest, now);
         }
         long requested = command.generation().getAsLong();
         if (requested < lowest) {
@@ -108,13 +109,19 @@ public final class RegistrationStore {
         return requested;
     }
 
-    private static void checkAhead(String field, long generation, Now now) {
-        long max = now.epochMillis() + GENERATION_AHEAD_MAX.toMillis();
-        if (generation > max) {
+    /** The successor of a known generation is always accepted, so that no clock can lock an instance out. */
+    private void checkAhead(String field, InstanceId id, long generation, Now now) {
+        long max = state.clock.millis(now) + GENERATION_AHEAD_MAX.toMillis();
+        if (generation <= max) {
+            return;
+        }
+        StoredInstance known = state.find(id);
+        long newest = known == null ? state.tombstones.newest(id, now.nanos()) : known.generation();
+        if (generation - 1 > newest) {
             throw new InvalidArgument(
                     field,
-                    "must be between 1 and " + max
-                            + " (this node's clock plus five minutes, in milliseconds since 1970), got " + generation);
+                    "must be between 1 and " + max + " (the registry's clock plus five minutes, in milliseconds since"
+                            + " 1970), got " + generation + "; synchronize the clocks or omit the generation");
         }
     }
 
@@ -140,13 +147,13 @@ public final class RegistrationStore {
      * A new registration, or one with a different check, starts as not checked. The verdict gets a version even
      * if none is known here, because a node that missed the end of the previous registration still has its verdict.
      */
-    private static HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
+    private HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
         long before = known == null ? 0 : known.verdict().version();
         boolean checkedAsBefore = known != null && known.instance().isCheckedAs(instance);
         if (checkedAsBefore || (before == 0 && instance.check().isEmpty())) {
             return HealthVerdict.NONE;
         }
-        long version = Math.max(before + 1, now.epochMillis());
+        long version = state.clock.after(before, now);
         return instance.check()
                 .map(check -> HealthVerdict.initial(check.hiddenUntilPass(), version))
                 .orElseGet(() -> new HealthVerdict(false, "", version));
@@ -219,7 +226,7 @@ public final class RegistrationStore {
      * @throws InvalidArgument if the generation is too far ahead
      */
     public DeregisterResult deregister(LeaseRef lease, Now now) {
-        checkAhead("lease.generation", lease.generation(), now);
+        checkAhead("lease.generation", lease.instanceId(), lease.generation(), now);
         InstanceId id = lease.instanceId();
         StoredInstance stored = state.find(id);
         if (stored == null) {
@@ -251,16 +258,13 @@ public final class RegistrationStore {
      */
     public void setStatus(InstanceId id, InstanceStatus status, String reason, Now now) {
         StoredInstance stored = state.find(id);
-        boolean home = stored != null && stored.isHome();
-        if (!home && !state.operatorStatuses.contains(id)) {
-            throw new NotFound("instance " + id + " is not registered");
+        StatusOverride newest = state.overrides.newest(id);
+        if (stored == null || !stored.isHome()) {
+            StatusOverrides.checkUnregistered(id, newest, status);
         }
-        long version = Math.max(state.operatorStatuses.newest(id).version() + 1, now.epochMillis());
-        state.operatorStatuses.set(
-                id, new StatusOverride(status, reason, version), StoreState.goneSince(stored, now), now.epochMillis());
-        if (stored != null) {
-            state.change(stored, stored.instance());
-        }
+        state.overrides.checkLimit(id, status);
+        StatusOverride override = new StatusOverride(status, reason, state.clock.after(newest.version(), now));
+        state.overrides.merge(new OverrideCopy(id, override, 0), now);
     }
 
     /**
@@ -275,7 +279,7 @@ public final class RegistrationStore {
         if (stored == null || !stored.isHome() || !stored.instance().isCheckedAs(checked)) {
             return Optional.empty();
         }
-        long version = Math.max(stored.verdict().version() + 1, now.epochMillis());
+        long version = state.clock.after(stored.verdict().version(), now);
         state.verdict(stored, new HealthVerdict(failing, reason, version));
         return Optional.of(state.snapshot(stored, now));
     }
@@ -306,8 +310,8 @@ public final class RegistrationStore {
     }
 
     /**
-     * Expires up to {@link #EXPIRED_PER_TICK_MAX} leases, writes their tombstones, and discards old tombstones and
-     * overrides. Lookups return an instance until the tick that removes it.
+     * Expires up to {@link #EXPIRED_PER_TICK_MAX} leases, writes their tombstones, and discards old tombstones.
+     * Lookups return an instance until the tick that removes it.
      */
     public Expiry tick(Now now) {
         List<InstanceSnapshot> ended = new ArrayList<>();
@@ -326,25 +330,22 @@ public final class RegistrationStore {
         boolean more = due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());
-            state.operatorStatuses.forget(now.epochMillis());
         }
         return new Expiry(ended, ending, more);
     }
 
-    /** Loads persisted status overrides. Call before the first write. */
-    public void restore(List<OperatorStatus> persisted, Now now) {
-        state.operatorStatuses.restore(persisted, now.epochMillis());
-        state.operatorStatuses.forget(now.epochMillis());
+    /** Returns the status overrides. Writer only. */
+    public StatusOverrides overrides() {
+        return state.overrides;
     }
 
-    /** Increases with every change of {@link #operatorStatuses()}. Writer only. */
-    public long operatorStatusesVersion() {
-        return state.operatorStatuses.version();
+    /** Returns how long an override is kept after its instance was last seen. */
+    public Duration overrideRetention() {
+        return state.leaseLimits.operatorStatus();
     }
 
-    /** Returns all status overrides. Writer only. */
-    public List<OperatorStatus> operatorStatuses() {
-        return state.operatorStatuses.snapshot();
+    public HybridClock clock() {
+        return state.clock;
     }
 
     // Replication

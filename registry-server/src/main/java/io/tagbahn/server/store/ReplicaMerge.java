@@ -7,6 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.Arrays;
 import java.util.List;
@@ -36,8 +37,10 @@ final class ReplicaMerge {
     ApplyOutcome apply(Change change, Now now) {
         try {
             if (change instanceof Change.RecordCopy copy) {
+                observe(copy.verdict(), now);
                 return record(copy, now);
             } else if (change instanceof Change.PostedCopy copy) {
+                observe(copy.verdict(), now);
                 return posted(copy, now);
             } else if (change instanceof Change.Removal removal) {
                 return removal(removal, now);
@@ -48,11 +51,18 @@ final class ReplicaMerge {
         throw new IllegalArgumentException("unknown change " + change);
     }
 
+    /** A verdict is forgotten with its registration, so only the clock can order the next registration's after it. */
+    private void observe(HealthVerdict verdict, Now now) {
+        if (verdict.version() > 0) {
+            state.clock.observe(verdict.version(), now);
+        }
+    }
+
     private ApplyOutcome record(Change.RecordCopy copy, Now now) {
         StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            mergeOverride(copy.id(), copy.override(), known, now);
+            mergeOverride(copy.id(), copy.override(), now);
             mergeVerdict(copy.instance(), copy.verdict(), known);
             return rejected(order, copy.id(), known, now);
         }
@@ -61,7 +71,7 @@ final class ReplicaMerge {
                 : copy.entries();
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         checkLimits(known, diff);
-        mergeOverride(copy.id(), copy.override(), known, now);
+        mergeOverride(copy.id(), copy.override(), now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
         StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
         state.record(stored, entries, diff);
@@ -85,7 +95,7 @@ final class ReplicaMerge {
         StoredInstance known = state.find(copy.id());
         Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
-            mergeOverride(copy.id(), copy.override(), known, now);
+            mergeOverride(copy.id(), copy.override(), now);
             mergeVerdict(copy.instance(), copy.verdict(), known);
             return rejected(order, copy.id(), known, now);
         }
@@ -106,7 +116,7 @@ final class ReplicaMerge {
         }
         PostingDiff diff = state.postingDiff(known, entries);
         checkLimits(known, diff);
-        mergeOverride(copy.id(), copy.override(), known, now);
+        mergeOverride(copy.id(), copy.override(), now);
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
             state.dropRecord(known);
@@ -185,13 +195,9 @@ final class ReplicaMerge {
                 state.tombstones.newest(id, now.nanos()));
     }
 
-    private void mergeOverride(InstanceId id, StatusOverride override, @Nullable StoredInstance known, Now now) {
-        if (override.version() == 0
-                || !state.operatorStatuses.set(id, override, StoreState.goneSince(known, now), now.epochMillis())) {
-            return;
-        }
-        if (known != null) {
-            state.change(known, known.instance());
+    private void mergeOverride(InstanceId id, StatusOverride override, Now now) {
+        if (override.version() > state.overrides.newest(id).version()) {
+            state.overrides.merge(new OverrideCopy(id, override, 0), now);
         }
     }
 

@@ -9,7 +9,6 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,8 @@ final class StoreState {
     final LeaseTerms leaseLimits;
     final Postings postings = new Postings();
     final Tombstones tombstones;
-    final OperatorStatuses operatorStatuses;
+    final StatusOverrides overrides;
+    final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
 
     private final InstanceTable instances = new InstanceTable();
@@ -45,10 +45,14 @@ final class StoreState {
         this.leases = new LeaseTable(preservation);
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
-        this.operatorStatuses = new OperatorStatuses(
-                limits.operatorStatusesMax(),
-                leaseLimits.operatorStatus().toMillis(),
-                leaseLimits.tombstone().toMillis());
+        this.overrides = new StatusOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
+    }
+
+    private void overridden(InstanceId id) {
+        StoredInstance stored = find(id);
+        if (stored != null) {
+            change(stored, stored.instance());
+        }
     }
 
     int instanceCount() {
@@ -61,7 +65,7 @@ final class StoreState {
 
     /** See {@link RegistrationStore#version}. */
     long version(int bucket) {
-        return changesByBucket[bucket] + operatorStatuses.evictions();
+        return changesByBucket[bucket];
     }
 
     private void changed(StoredInstance stored) {
@@ -70,8 +74,7 @@ final class StoreState {
 
     /** See {@link RegistrationStore#forEachVersion}. */
     void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
-        instances.forEach(
-                bucket, stored -> visitor.accept(stored.id(), stored.changedAt() + operatorStatuses.evictions()));
+        instances.forEach(bucket, stored -> visitor.accept(stored.id(), stored.changedAt()));
     }
 
     void markAllUnconfirmed() {
@@ -175,7 +178,7 @@ final class StoreState {
         if (known == null) {
             instances.add(stored);
             instanceCount = instances.size();
-            operatorStatuses.seen(instance.id());
+            overrides.seen(instance.id(), now.nanos());
         }
         return stored;
     }
@@ -198,7 +201,7 @@ final class StoreState {
     }
 
     private InstanceStatus effectiveStatus(Instance instance) {
-        return instance.status().stricter(operatorStatuses.status(instance.id()));
+        return instance.status().stricter(overrides.newest(instance.id()).status());
     }
 
     /** Computes the change that posts an instance under exactly these entries. */
@@ -285,7 +288,7 @@ final class StoreState {
         stored.entries(new String[0], new String[0]);
         instances.remove(stored.id());
         instanceCount = instances.size();
-        operatorStatuses.gone(stored.id(), now.epochMillis());
+        overrides.seen(stored.id(), now.nanos());
     }
 
     InstanceSnapshot snapshot(StoredInstance stored, Now now) {
@@ -297,13 +300,8 @@ final class StoreState {
                 Arrays.asList(stored.posted()),
                 stored.leaseMillis(),
                 leftMillis(stored, now),
-                operatorStatuses.newest(stored.id()),
+                overrides.newest(stored.id()),
                 stored.origin(),
                 stored.verdict());
-    }
-
-    /** Returns when an instance was last seen, for the retention of its override; empty while it is stored. */
-    static OptionalLong goneSince(@Nullable StoredInstance stored, Now now) {
-        return stored == null ? OptionalLong.of(now.epochMillis()) : OptionalLong.empty();
     }
 }

@@ -421,6 +421,7 @@ public final class SimulatedCluster {
         for (SimulatedNode node : running) {
             if (node.cluster.view().currentRing().size() != running.size()
                     || !node.cluster.view().isStable()
+                    || node.cluster.view().hasJoiningMembers()
                     || !node.cluster
                             .self()
                             .hello(deadline())

@@ -21,15 +21,18 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -202,6 +205,22 @@ final class SimulatedLink implements RemoteReplica {
     @Override
     public CompletionStage<CompareResponse> compare(String asker, int rank, long[] buckets, long deadlineNanos) {
         return call(deadlineNanos, node -> node.compare(asker, rank, buckets, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.override(id, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.storeOverride(id, override, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<OverridePage> overrides(
+            OptionalLong digest, Optional<InstanceId> after, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.overrides(digest, after, deadlineNanos));
     }
 
     @Override

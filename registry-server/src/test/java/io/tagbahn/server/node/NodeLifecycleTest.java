@@ -157,6 +157,27 @@ class NodeLifecycleTest {
     }
 
     @Test
+    void clearedOverrideStaysClearedIfACrashLeftTheOlderFile() throws IOException {
+        Path file = folder.resolve("operator-statuses");
+        String drained;
+        try (Node node = Node.start(config());
+                TestingCaller caller = new TestingCaller(node.address())) {
+            caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));
+            caller.setStatus("i", InstanceStatus.DRAINING, null);
+            drained = Files.readString(file);
+            caller.setStatus("i", InstanceStatus.UP, null);
+        }
+        assertThat(file).as("readable by older versions").hasContent("tagbahn operator statuses 2\nend 0\n");
+        Files.writeString(file, drained);
+
+        try (Node node = Node.start(config());
+                TestingCaller caller = new TestingCaller(node.address())) {
+            caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));
+            assertThat(caller.discover("s")).hasSize(1);
+        }
+    }
+
+    @Test
     void wildcardIsNeverAdvertised() {
         NodeConfig config = config("node.listen", "0.0.0.0:7");
         try {

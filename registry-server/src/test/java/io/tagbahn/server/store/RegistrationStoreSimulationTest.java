@@ -58,9 +58,11 @@ class RegistrationStoreSimulationTest {
             Duration.ofMillis(50),
             Duration.ofDays(1));
 
+    private static final long START_MILLIS = 1_700_000_000_000L;
+
     private SplittableRandom random = new SplittableRandom();
     private long nanos = Long.MAX_VALUE - 1_000_000_000; // the ticker overflows during the test
-    private long millis = 1_700_000_000_000L;
+    private long elapsedNanos;
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
@@ -72,8 +74,8 @@ class RegistrationStoreSimulationTest {
         for (int step = 0; step < STEPS; step++) {
             long advance = random.nextLong(3_000_000);
             nanos += advance;
-            millis += advance / 1_000_000;
-            Now now = new Now(nanos, millis);
+            elapsedNanos += advance;
+            Now now = new Now(nanos, START_MILLIS + elapsedNanos / 1_000_000);
             String done = step(store, model, now);
             compare("seed " + seed + ", step " + step + ": " + done, store, model);
         }

@@ -249,28 +249,54 @@ class RegistrationStoreTest {
     }
 
     @Test
-    void statusOverrideExpiresAfterTheInstanceWasLastSeen() {
+    void overrideAgesFromWhenItsInstanceWasLastSeen() {
         store.register(request("i", "s"), START);
         store.setStatus(new InstanceId("i"), InstanceStatus.DRAINING, "", START);
         store.tick(at(Duration.ofDays(8))); // the lease expires only now, so the instance existed until this point
-        store.tick(at(Duration.ofDays(15)));
-        assertThat(store.operatorStatuses()).hasSize(1);
 
-        store.tick(at(Duration.ofDays(15).plusMillis(1)));
-        assertThat(store.operatorStatuses()).isEmpty();
+        Duration week = Duration.ofDays(7);
+        assertThat(store.overrides().absentFor(week, at(Duration.ofDays(15)))).isEmpty();
+        assertThat(store.overrides().absentFor(week, at(Duration.ofDays(15).plusMillis(1))))
+                .hasSize(1);
     }
 
     @Test
     void restoredOverrideAppliesAndAgesFromTheRestart() {
-        OperatorStatus word =
+        OperatorStatus saved =
                 new OperatorStatus(new InstanceId("i"), InstanceStatus.DRAINING, "why", 1, OptionalLong.empty());
-        store.restore(List.of(word), START);
-        store.tick(at(Duration.ofDays(7)));
-        assertThat(store.operatorStatuses()).hasSize(1);
+        Now later = at(Duration.ofDays(7));
+        store.overrides().restore(List.of(saved), START);
+        assertThat(store.overrides().absentFor(Duration.ofDays(7), later)).isEmpty();
 
-        store.register(request("i", "s"), at(Duration.ofDays(7)));
+        store.register(request("i", "s"), later);
         assertThat(peers("s")).isEmpty();
-        assertThat(store.operatorStatuses()).containsExactly(word);
+        assertThat(store.overrides().snapshot(later)).containsExactly(saved);
+    }
+
+    @Test
+    void onlyTheNewestClearingsAreKept() {
+        List<OperatorStatus> cleared = new ArrayList<>();
+        for (int i = StatusOverrides.CLEARED_MAX + 1; i > 0; i--) {
+            cleared.add(new OperatorStatus(new InstanceId("i" + i), InstanceStatus.UP, "", i, OptionalLong.empty()));
+        }
+        store.overrides().restore(cleared, START);
+
+        assertThat(store.overrides().snapshot(at(Duration.ofDays(1_000)))).hasSize(StatusOverrides.CLEARED_MAX);
+        assertThat(store.overrides().newest(new InstanceId("i1")).version()).isZero();
+        assertThat(store.overrides().newest(new InstanceId("i2")).version()).isEqualTo(2);
+    }
+
+    @Test
+    void clockThatStepsBackNeitherReordersNorLocksOut() {
+        long before = store.register(request("i", "s"), START).generation();
+        Now hourBack = new Now(1_000_000_000, CLOCK_MILLIS - 3_600_000);
+        assertThat(store.register(request("j", "s"), hourBack).generation()).isGreaterThan(before);
+
+        Now yearsBack = new Now(2_000_000_000, 0);
+        store.register(with(request("i", "s"), before + 1), yearsBack);
+        assertThat(store.deregister(new LeaseRef(new InstanceId("i"), before + 1), yearsBack)
+                        .known())
+                .isTrue();
     }
 
     @Test

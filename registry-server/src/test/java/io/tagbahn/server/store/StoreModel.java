@@ -129,14 +129,11 @@ final class StoreModel {
     }
 
     void setStatus(InstanceId id, InstanceStatus status) {
-        if (!registered.containsKey(id) && !words.containsKey(id)) {
+        InstanceStatus before = words.get(id);
+        if (!registered.containsKey(id) && (before == null || (before == InstanceStatus.UP && status != before))) {
             throw new NotFound("");
         }
-        if (status == InstanceStatus.UP) {
-            words.remove(id);
-        } else {
-            words.put(id, status);
-        }
+        words.put(id, status);
     }
 
     int tick(Now now) {

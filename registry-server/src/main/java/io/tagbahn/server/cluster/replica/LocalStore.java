@@ -7,11 +7,14 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.Expiry;
+import io.tagbahn.server.store.HybridClock;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
@@ -45,9 +48,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalStore implements AutoCloseable {
 
-    /** How often status overrides are persisted if only the time at which an instance left has changed. */
-    private static final Duration PERSIST_INTERVAL = Duration.ofSeconds(10);
-
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     private static final int BUCKETS_PER_TURN = 64;
@@ -63,14 +63,13 @@ public final class LocalStore implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalStore.class);
 
     private final RegistrationStore store;
-    private final StatusOverrideStore overrides;
+    private final OverrideSaver saver;
     private final StoreWriter writes;
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
 
     // Confined to the writer until it has stopped.
-    private long persistedVersion;
-    private long persistedNanos;
+    private Now ticked;
     private long reportedNanos;
     private int expiredUnreported;
     private volatile int leases;
@@ -100,12 +99,11 @@ public final class LocalStore implements AutoCloseable {
             List<OperatorStatus> persisted,
             StatusOverrideStore overrides) {
         this.store = store;
-        this.overrides = overrides;
         this.writes = writer.apply(this::tick);
-        this.persistedNanos = now.nanos();
-        this.reportedNanos = persistedNanos - REPORT_INTERVAL.toNanos();
-        store.restore(persisted, now);
-        this.persistedVersion = store.operatorStatusesVersion();
+        this.ticked = now;
+        this.reportedNanos = now.nanos() - REPORT_INTERVAL.toNanos();
+        store.overrides().restore(persisted, now);
+        this.saver = new OverrideSaver(store.overrides(), overrides, now);
     }
 
     /** Sets the listener for additions and removals of entries. Call before {@link #start}. */
@@ -150,7 +148,7 @@ public final class LocalStore implements AutoCloseable {
             store.setStatus(id, status, reason, now);
             log.info("status of instance {} overridden to {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
             T result = after.apply(now);
-            return persist(now).thenApply(done -> result);
+            return saver.save(now).thenApply(done -> result);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
     }
@@ -159,6 +157,16 @@ public final class LocalStore implements AutoCloseable {
     public CompletionStage<Optional<InstanceSnapshot>> setStatusOf(
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         return setStatus(id, status, reason, deadlineNanos, now -> store.snapshot(id, now));
+    }
+
+    /** Merges a status override. Returns true once it or a newer one is on disk, and false if the write failed. */
+    public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
+        Function<Now, CompletionStage<Boolean>> write = now -> {
+            store.clock().observe(override.version(), now);
+            store.overrides().merge(new OverrideCopy(id, override, 0), now);
+            return saver.save(now).handle((done, error) -> error == null);
+        };
+        return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
     }
 
     /** Queues work that needs exclusive access to the store. */
@@ -246,12 +254,6 @@ public final class LocalStore implements AutoCloseable {
         expiryListener = listener;
     }
 
-    private CompletionStage<Void> persist(Now now) {
-        persistedVersion = store.operatorStatusesVersion();
-        persistedNanos = now.nanos();
-        return overrides.save(store.operatorStatuses());
-    }
-
     private boolean tick(Now now) {
         boolean wasPaused = store.isExpiryPaused();
         Expiry expiry = store.tick(now);
@@ -269,10 +271,8 @@ public final class LocalStore implements AutoCloseable {
             expiredUnreported = 0;
             reportedNanos = now.nanos();
         }
-        if (store.operatorStatusesVersion() != persistedVersion
-                && now.nanos() - persistedNanos >= PERSIST_INTERVAL.toNanos()) {
-            persist(now);
-        }
+        ticked = now;
+        saver.tick(now);
         return expiry.more();
     }
 
@@ -303,6 +303,16 @@ public final class LocalStore implements AutoCloseable {
     /** Visits the entries with a prefix in order, starting after a given one, while the visitor returns true. */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
         store.visitEntries(prefix, after, visitor);
+    }
+
+    /** Returns the clock from which generations and versions are drawn. */
+    public HybridClock clock() {
+        return store.clock();
+    }
+
+    /** Returns how long a status override is kept after its instance was last seen. */
+    public Duration overrideRetention() {
+        return store.overrideRetention();
     }
 
     /** Returns the lease duration used when a registration names none. */
@@ -342,8 +352,6 @@ public final class LocalStore implements AutoCloseable {
     @Override
     public void close() {
         writes.close();
-        if (store.operatorStatusesVersion() != persistedVersion) {
-            overrides.save(store.operatorStatuses());
-        }
+        saver.flush(ticked);
     }
 }

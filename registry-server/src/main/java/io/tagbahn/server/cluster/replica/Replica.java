@@ -13,15 +13,18 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -75,6 +78,15 @@ public interface Replica {
 
     /** Compares bucket hashes for anti-entropy, over the instances whose home of this rank the requester is. */
     CompletionStage<CompareResponse> compare(String requester, int rank, long[] buckets, long deadlineNanos);
+
+    /** Returns the node's newest status override of an instance. */
+    CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos);
+
+    /** Merges a status override. Returns true once it or a newer one is on disk, and false if it is only in memory. */
+    CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos);
+
+    /** Returns a page of the node's status overrides, which is empty if they have the given digest. */
+    CompletionStage<OverridePage> overrides(OptionalLong digest, Optional<InstanceId> after, long deadlineNanos);
 
     /**
      * Reads the node's change log from a position. If there are no changes yet, waits for some (a long poll).

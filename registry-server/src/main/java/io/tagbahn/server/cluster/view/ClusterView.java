@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.view;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
+import io.tagbahn.model.MemberState;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.Owners;
@@ -212,6 +213,13 @@ public final class ClusterView {
     /** Returns true if the node is a known member, even a dead or departed one. */
     public boolean knows(String node) {
         return all.stream().anyMatch(member -> member.id().equals(node));
+    }
+
+    /** Returns the number of members that count towards a majority: all that have not left, even if they are dead. */
+    public int voters() {
+        return (int) all.stream()
+                .filter(member -> member.state() != MemberState.LEFT)
+                .count();
     }
 
     /** Returns the reachable members by id, including this node. */

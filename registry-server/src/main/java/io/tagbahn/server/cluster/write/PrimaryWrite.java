@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster.write;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
@@ -41,6 +42,7 @@ final class PrimaryWrite {
 
     private @Nullable Result best;
     private @Nullable RegistryException failure;
+    private @Nullable InvalidArgument tooFarAhead;
     private int answered;
     private int notFound;
 
@@ -97,6 +99,8 @@ final class PrimaryWrite {
     private void onError(RegistryException cause, int index) {
         if (cause instanceof NotFound) {
             notFound++;
+        } else if (cause instanceof InvalidArgument invalid && invalid.field().endsWith("generation")) {
+            tooFarAhead = invalid; // this home's clock may be slow
         } else if (cause instanceof Unreachable
                 || cause instanceof OutcomeUnknown
                 || cause instanceof NotReady
@@ -119,8 +123,10 @@ final class PrimaryWrite {
         RegistryException failed = failure;
         if (known != null && (known.response().generation() > 0 || answered > homes.size() / 2)) {
             result.complete(known);
-        } else if (notFound > homes.size() / 2 || (notFound > 0 && failed == null)) {
+        } else if (notFound > homes.size() / 2 || (notFound > 0 && failed == null && tooFarAhead == null)) {
             result.completeExceptionally(new NotFound("instance " + request.id() + " is not registered"));
+        } else if (tooFarAhead != null && failed == null) {
+            result.completeExceptionally(tooFarAhead);
         } else if (failed instanceof OutcomeUnknown || failed instanceof Overloaded) {
             result.completeExceptionally(failed);
         } else {

@@ -13,6 +13,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -69,6 +70,8 @@ public final class WriteCoordinator {
     private final RegistrationWrite registrations;
     private final TagAdditionBatcher additions;
     private final HeartbeatBatcher heartbeats;
+    private final OverrideWrite.Context overrides;
+    private final PauseGuard pauses;
     private final CopyTransfer transfer;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
@@ -80,6 +83,7 @@ public final class WriteCoordinator {
             Replicas peers,
             Hints hints,
             CopyTransfer transfer,
+            PauseGuard pauses,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
@@ -94,6 +98,8 @@ public final class WriteCoordinator {
                         registrations.register(ownership.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
                 ticker);
         this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
+        this.overrides = new OverrideWrite.Context(ownership::view, local, peers, fanOut, peerTimeout, timer, ticker);
+        this.pauses = pauses;
         this.transfer = transfer;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
@@ -101,7 +107,7 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Registers an instance or changes its tags. The generation is the caller's, or else this node's clock, raised
+     * Registers an instance or changes its tags. The generation is the caller's, or else the hybrid clock, raised
      * above any that a home knows.
      */
     public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
@@ -129,6 +135,9 @@ public final class WriteCoordinator {
     /** Deregisters an instance. Also succeeds if it is not registered. */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
         ClusterView view = ownership.view();
+        if (lease.generation() == 0 && view.voters() > 1 && pauses.isResuming()) {
+            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        }
         if (view.isAlone()) {
             return local.deregister(lease, deadlineNanos).thenAccept(done -> {});
         }
@@ -138,6 +147,9 @@ public final class WriteCoordinator {
         return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
             // The caller wants any generation removed, and the primary had missed the latest. Retry with that one.
             boolean present = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
+            if (present && pauses.isResuming()) {
+                return CompletableFuture.failedFuture(PauseGuard.refusal());
+            }
             return present
                     ? deregister(
                             view,
@@ -207,19 +219,19 @@ public final class WriteCoordinator {
                         Optional.of(RETRY_AFTER)));
     }
 
-    /** Sets a status override for an instance. */
+    /** Sets or clears a status override. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         ClusterView view = ownership.view();
-        if (view.isAlone()) {
+        if (view.voters() == 1) {
             return local.setStatus(id, status, reason, deadlineNanos);
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        return applyAsPrimary(view, new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
-                .thenCompose(applied -> applied.response().record().isEmpty()
-                        ? CompletableFuture.completedFuture(null)
-                        : fanOut.replicate(view, applied, deadlineNanos).thenAccept(sent -> {}));
+        if (pauses.isResuming()) {
+            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        }
+        return OverrideWrite.execute(overrides, new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
     }
 
     private static NotReady joining() {

@@ -21,9 +21,11 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -247,6 +250,38 @@ public final class PeerClient implements RemoteReplica {
                 from -> new Peer.compare_args(from, rank, wire),
                 Peer.compare_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<StatusOverride> override(InstanceId instance, long deadlineNanos) {
+        return call(
+                "overrideOf",
+                deadlineNanos,
+                from -> new Peer.overrideOf_args(from, instance.value()),
+                Peer.overrideOf_result::new,
+                result -> WireOverride.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
+        return call(
+                "storeOverride",
+                deadlineNanos,
+                from -> new Peer.storeOverride_args(from, instance.value(), WireOverride.toWire(override)),
+                Peer.storeOverride_result::new,
+                Peer.storeOverride_result::isSuccess);
+    }
+
+    @Override
+    public CompletionStage<OverridePage> overrides(
+            OptionalLong digest, Optional<InstanceId> after, long deadlineNanos) {
+        return call(
+                "overrides",
+                deadlineNanos,
+                from -> new Peer.overrides_args(
+                        from, digest.orElse(0), after.map(InstanceId::value).orElse(null)),
+                Peer.overrides_result::new,
+                result -> WireOverride.fromWire(result.getSuccess()));
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.tagbahn.wire.WireLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -58,6 +59,7 @@ public final class PeerEdge {
         edge.addWrites();
         edge.addReads();
         edge.addRepair();
+        edge.addOverrides();
         edge.addSemantics();
         edge.addTokensQuotasAndChecks();
         return edge.methods.build();
@@ -218,6 +220,43 @@ public final class PeerEdge {
                                         .toArray(),
                                 deadline)
                         .thenApply(WirePeer::toWire));
+    }
+
+    private void addOverrides() {
+        method(
+                "overrideOf",
+                Peer.overrideOf_args::new,
+                Peer.overrideOf_args::getCaller,
+                Peer.overrideOf_result::new,
+                Peer.overrideOf_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .override(new InstanceId(arguments.getInstanceId()), deadline)
+                        .thenApply(WireOverride::toWire));
+        method(
+                "storeOverride",
+                Peer.storeOverride_args::new,
+                Peer.storeOverride_args::getCaller,
+                Peer.storeOverride_result::new,
+                (result, saved) -> result.setSuccess(saved),
+                (local, arguments, deadline) -> local.replica()
+                        .storeOverride(
+                                new InstanceId(arguments.getInstanceId()),
+                                WireOverride.fromWire(arguments.getWord()),
+                                deadline));
+        method(
+                "overrides",
+                Peer.overrides_args::new,
+                Peer.overrides_args::getCaller,
+                Peer.overrides_result::new,
+                Peer.overrides_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .overrides(
+                                arguments.getDigest() == 0
+                                        ? OptionalLong.empty()
+                                        : OptionalLong.of(arguments.getDigest()),
+                                Optional.ofNullable(arguments.getAfter()).map(InstanceId::new),
+                                deadline)
+                        .thenApply(WireOverride::toWire));
     }
 
     private void addSemantics() {

@@ -112,19 +112,11 @@ public final class WireChange {
     }
 
     private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride override) {
-        return override.version() == 0
-                ? null
-                : new io.tagbahn.thrift.peer.Word(
-                        WireInstance.toWire(override.status()), override.reason(), override.version());
+        return override.version() == 0 ? null : WireOverride.toWire(override);
     }
 
     private static StatusOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {
-        return wire == null
-                ? StatusOverride.NONE
-                : new StatusOverride(
-                        WireInstance.fromWire(wire.getStatus()),
-                        wire.getReason(),
-                        positive("word.version", wire.getVersion()));
+        return wire == null ? StatusOverride.NONE : WireOverride.fromWire(wire);
     }
 
     private static io.tagbahn.thrift.peer.@Nullable Verdict verdict(HealthVerdict verdict) {

@@ -13,13 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +33,10 @@ import org.slf4j.LoggerFactory;
  * disappeared in epoch milliseconds ({@code -} if it is registered), version, instance id and reason. The last line
  * gives the count.
  *
- * <p>The file is replaced atomically. Changes that arrive during a write are batched into the next.
+ * <p>Cleared overrides are in a second file of the same format, with the suffix {@code -cleared}, because older versions
+ * would refuse to start with them in the first. Where both have an instance, the higher version counts.
+ *
+ * <p>Each file is replaced atomically. Changes that arrive during a write are batched into the next.
  */
 public final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
 
@@ -41,18 +48,29 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     private static final String PRESENT = "-";
 
     private final Path file;
+    private final Path clearedFile;
     private final ExecutorService writer;
+
+    // Confined to the writer thread.
+    private List<OperatorStatus> savedCleared = List.of();
+    private boolean failing;
 
     private List<OperatorStatus> latest = List.of();
     private @Nullable CompletableFuture<Void> next;
 
     public OperatorStatusFile(Path file) {
         this.file = file;
+        this.clearedFile = file.resolveSibling(file.getFileName() + "-cleared");
         this.writer = Executors.newSingleThreadExecutor(Threads.daemon("operator-status-file"));
     }
 
     /** @throws UncheckedIOException if the file exists but is unreadable; an override must never be lost silently */
     public List<OperatorStatus> load() {
+        savedCleared = load(clearedFile);
+        return Stream.concat(load(file).stream(), savedCleared.stream()).toList();
+    }
+
+    private static List<OperatorStatus> load(Path file) {
         try {
             return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
         } catch (IOException e) {
@@ -128,13 +146,36 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             return;
         }
         try {
-            DataDirectory.replace(file, format(overrides));
+            replace(overrides);
+            if (failing) {
+                log.info("{} can be written again", file);
+            }
+            failing = false;
             written.complete(null);
         } catch (IOException e) {
-            log.error("cannot write {}; status overrides are in effect but will be lost at restart", file, e);
-            written.completeExceptionally(
-                    new RegistryFault("the status override is in effect but could not be persisted", e));
+            if (!failing) {
+                log.error("cannot write {}; retrying every second: {}", file, e.getMessage());
+            }
+            failing = true;
+            written.completeExceptionally(new RegistryFault(
+                    "the status is in effect but not on disk, so a restart may lose it; check the node's free space"
+                            + " and its log",
+                    e));
         }
+    }
+
+    /** Orders the two writes so that a crash between them loses neither an override nor its clearing. */
+    private void replace(List<OperatorStatus> overrides) throws IOException {
+        List<OperatorStatus> active = new ArrayList<>();
+        List<OperatorStatus> cleared = new ArrayList<>();
+        overrides.forEach(override -> (override.isCleared() ? cleared : active).add(override));
+        if (!new HashSet<>(savedCleared).containsAll(cleared)) {
+            Set<InstanceId> setAgain = active.stream().map(OperatorStatus::id).collect(Collectors.toSet());
+            savedCleared.stream().filter(old -> setAgain.contains(old.id())).forEach(cleared::add);
+            DataDirectory.replace(clearedFile, format(cleared));
+            savedCleared = cleared;
+        }
+        DataDirectory.replace(file, format(active));
     }
 
     /** Waits up to two seconds for a pending write. */

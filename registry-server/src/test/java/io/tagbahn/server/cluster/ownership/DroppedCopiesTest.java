@@ -132,7 +132,7 @@ class DroppedCopiesTest {
     }
 
     @Test
-    void nodeThatDropsStatusOverridesIsIncomplete() {
+    void nodeKeepsStatusOverridesBeyondItsOwnLimit() {
         cluster.limits = limits(1_000, 10);
         startSmall(limits(1_000, 1));
         assertThat(saysThatItIsWhole("n2")).isTrue();
@@ -143,7 +143,8 @@ class DroppedCopiesTest {
                     .setStatus(new InstanceId("i" + i), InstanceStatus.OUT_OF_SERVICE, "", cluster.deadline())
                     .toCompletableFuture());
         }
-        assertThat(saysThatItIsWhole("n2")).isFalse();
+        assertThat(saysThatItIsWhole("n2")).isTrue();
+        assertThat(cluster.node("n2").store.overrides().snapshot(cluster.now())).hasSize(2);
     }
 
     @Test

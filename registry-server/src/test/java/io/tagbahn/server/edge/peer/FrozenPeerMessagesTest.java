@@ -27,6 +27,9 @@ class FrozenPeerMessagesTest {
 
     private static final String FROZEN = "peer-messages-1.txt";
 
+    /** The messages added since the last release. */
+    private static final String ADDED = "peer-messages-1-added.txt";
+
     /** The number of alternatives in a union. */
     private static final int VARIANTS = 3;
 
@@ -52,9 +55,14 @@ class FrozenPeerMessagesTest {
     }
 
     private static Map<String, byte[]> frozen() throws IOException {
+        Map<String, byte[]> frozen = read(ADDED);
+        frozen.putAll(read(FROZEN));
+        return frozen;
+    }
+
+    private static Map<String, byte[]> read(String file) throws IOException {
         Map<String, byte[]> frozen = new LinkedHashMap<>();
-        try (InputStream in =
-                Objects.requireNonNull(FrozenPeerMessagesTest.class.getResourceAsStream(FROZEN), FROZEN)) {
+        try (InputStream in = Objects.requireNonNull(FrozenPeerMessagesTest.class.getResourceAsStream(file), file)) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(each -> !each.startsWith("#"))
@@ -73,7 +81,7 @@ class FrozenPeerMessagesTest {
                 .filter(message -> !frozen.containsKey(message.getKey()))
                 .map(message -> line(message.getKey(), message.getValue()))
                 .toList();
-        assertThat(missing).as("lines to add to %s for new messages", FROZEN).isEmpty();
+        assertThat(missing).as("lines to add to %s for new messages", ADDED).isEmpty();
     }
 
     static String line(String name, Class<?> type) {

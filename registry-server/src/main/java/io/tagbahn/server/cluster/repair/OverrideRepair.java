@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.repair;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PauseGuard;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.store.Now;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Anti-entropy and expiry for status overrides, which every node stores in full. Thread-safe.
+ *
+ * <p>A node pulls the overrides of one other node per second, in turn, which costs one small call if the digests are
+ * equal. It pulls from all nodes before it becomes ready, and at once from those whose writes it may have missed. Each
+ * response also carries the other node's clocks.
+ */
+public final class OverrideRepair {
+
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration PAGE_DEADLINE = Duration.ofSeconds(2);
+
+    /** How long a joining node tries a member that only other nodes can reach. */
+    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
+
+    /** Expiry rounds per retention period. */
+    private static final int EXPIRY_ROUNDS = 16;
+
+    /** The longest wait for the first expiry round, so that it also runs on nodes that restart often. */
+    private static final Duration FIRST_EXPIRY_MAX = Duration.ofHours(1);
+
+    private static final Logger log = LoggerFactory.getLogger(OverrideRepair.class);
+
+    /** What this node knows about another node's overrides. */
+    private static final class Source {
+        private final long incarnation;
+        private final long sinceNanos;
+        private long dueNanos;
+        private boolean pulling;
+        private boolean pulled;
+
+        Source(long incarnation, long nowNanos) {
+            this.incarnation = incarnation;
+            this.sinceNanos = nowNanos;
+            this.dueNanos = nowNanos;
+        }
+    }
+
+    private final Ownership ownership;
+    private final LocalStore local;
+    private final Replicas peers;
+    private final PauseGuard pauses;
+    private final Scheduler timer;
+    private final Supplier<Now> clock;
+    private final RandomGenerator random;
+    private final ClockSkew skew = new ClockSkew();
+    private final Duration expiryInterval;
+    private final Map<String, Source> sources = new TreeMap<>();
+    private long incarnation;
+    private boolean resuming;
+    private int turn;
+    private volatile boolean closed;
+
+    public OverrideRepair(
+            Ownership ownership,
+            LocalStore local,
+            Replicas peers,
+            PauseGuard pauses,
+            Scheduler timer,
+            Supplier<Now> clock,
+            RandomGenerator random) {
+        this.ownership = ownership;
+        this.local = local;
+        this.peers = peers;
+        this.pauses = pauses;
+        this.timer = timer;
+        this.clock = clock;
+        this.random = random;
+        this.expiryInterval = local.overrideRetention().dividedBy(EXPIRY_ROUNDS);
+    }
+
+    public synchronized void start() {
+        turn = random.nextInt(1 << 16); // so that the nodes do not all ask the same one
+        every(TICK, TICK, this::catchUp);
+        every(INTERVAL, INTERVAL, this::pullNext);
+        every(
+                expiryInterval.compareTo(FIRST_EXPIRY_MAX) < 0 ? expiryInterval : FIRST_EXPIRY_MAX,
+                expiryInterval,
+                this::expire);
+    }
+
+    private void every(Duration delay, Duration interval, Runnable task) {
+        timer.after(delay, () -> {
+            if (!closed) {
+                every(interval, interval, task);
+                task.run();
+            }
+        });
+    }
+
+    public ClockSkew skew() {
+        return skew;
+    }
+
+    /** Returns true once this node has the overrides of all other nodes. Starts to pull those that it lacks. */
+    public synchronized boolean isReady() {
+        catchUp();
+        long nowNanos = clock.get().nanos();
+        return ownership.isBootstrapped()
+                && sources.values().stream()
+                        .allMatch(source -> source.pulled || nowNanos - source.sinceNanos > UNREACHABLE_MAX.toNanos());
+    }
+
+    /**
+     * Pulls from the nodes that are new or have returned, and from all if this node was paused or suspected. A joining
+     * node waits for the end of its state transfer, because only then do all nodes send it their writes.
+     */
+    private synchronized void catchUp() {
+        ClusterView view = ownership.view();
+        ClusterMember self = view.reachable().get(view.self());
+        boolean resumed = !resuming && pauses.isResuming();
+        resuming = pauses.isResuming();
+        boolean joining = self == null || self.stage() == NodeStage.JOINING;
+        if (self == null || (joining && !ownership.isBootstrapped())) {
+            sources.clear();
+            return;
+        }
+        if (resumed || self.incarnation() != incarnation) {
+            incarnation = self.incarnation();
+            sources.clear();
+        }
+        sources.keySet().retainAll(view.reachable().keySet());
+        skew.keepOnly(view.reachable().keySet());
+        long nowNanos = clock.get().nanos();
+        for (ClusterMember member : view.reachable().values()) {
+            if (member.id().equals(view.self()) || (!joining && member.stage() == NodeStage.JOINING)) {
+                sources.remove(member.id());
+                continue;
+            }
+            Source source = sources.compute(
+                    member.id(),
+                    (id, known) -> known != null && known.incarnation == member.incarnation()
+                            ? known
+                            : new Source(member.incarnation(), nowNanos));
+            if (!source.pulled && !source.pulling && nowNanos - source.dueNanos >= 0) {
+                pull(member.id(), source);
+            }
+        }
+    }
+
+    private synchronized void pullNext() {
+        List<Map.Entry<String, Source>> idle = sources.entrySet().stream()
+                .filter(entry -> !entry.getValue().pulling)
+                .toList();
+        if (!idle.isEmpty()) {
+            Map.Entry<String, Source> next = idle.get(Math.floorMod(turn++, idle.size()));
+            pull(next.getKey(), next.getValue());
+        }
+    }
+
+    private void pull(String node, Source source) {
+        source.pulling = true;
+        local.write(deadline(), (store, now) -> store.overrides().digest())
+                .thenCompose(digest -> pull(node, OptionalLong.of(digest), Optional.empty()))
+                // Continue on the scheduler, because the store's writer must not wait for this object's lock.
+                .whenComplete((done, error) -> timer.after(Duration.ZERO, () -> {
+                    synchronized (this) {
+                        source.pulling = false;
+                        // A node of an older version lacks the call. Its overrides arrive with its registrations.
+                        source.pulled |= error == null || Futures.cause(error) instanceof RegistryFault;
+                        source.dueNanos = clock.get().nanos() + RETRY.toNanos();
+                    }
+                }));
+    }
+
+    /** Merges a node's overrides, page by page, unless they have this digest. */
+    private CompletionStage<Void> pull(String node, OptionalLong digest, Optional<InstanceId> after) {
+        Optional<Replica> peer = peers.get(node, ownership.view());
+        if (peer.isEmpty()) {
+            return CompletableFuture.failedFuture(new NotReady("node " + node + " has left", Optional.empty()));
+        }
+        long sentNanos = clock.get().nanos();
+        return peer.get().overrides(digest, after, deadline()).thenCompose(page -> {
+            Now received = clock.get();
+            skew.measure(node, page.clock(), sentNanos, received);
+            local.clock().observe(page.clock().hybridMillis(), received);
+            List<OverrideCopy> copies = page.copies();
+            if (copies.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            Optional<InstanceId> last =
+                    Optional.of(copies.get(copies.size() - 1).id());
+            return local.write(deadline(), (store, now) -> {
+                        copies.forEach(copy -> store.overrides().merge(copy, now));
+                        return page.more();
+                    })
+                    .thenCompose(more ->
+                            more ? pull(node, OptionalLong.empty(), last) : CompletableFuture.completedFuture(null));
+        });
+    }
+
+    /**
+     * Clears the overrides of instances that no node has seen for the retention period. Only some nodes store an
+     * instance, so all must report first, and a minority decides nothing.
+     */
+    private void expire() {
+        ClusterView view = ownership.view();
+        local.write(deadline(), (store, now) -> store.overrides().absentFor(expiryInterval, now))
+                .thenCompose(absent -> {
+                    if (absent.isEmpty() || view.reachable().size() <= view.voters() / 2) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    List<CompletableFuture<Void>> pulls = new ArrayList<>();
+                    for (String node : view.reachable().keySet()) {
+                        if (!node.equals(view.self())) {
+                            pulls.add(pull(node, OptionalLong.empty(), Optional.empty())
+                                    .toCompletableFuture());
+                        }
+                    }
+                    return CompletableFuture.allOf(pulls.toArray(CompletableFuture<?>[]::new))
+                            .thenCompose(pulled -> clearAbsent());
+                })
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        log.debug("expiry of status overrides is postponed: {}", error.toString());
+                    }
+                });
+    }
+
+    private CompletionStage<Void> clearAbsent() {
+        return local.write(deadline(), (store, now) -> {
+            // Backdated, so that an operator's concurrent write wins.
+            long millis = store.clock().millis(now) - expiryInterval.toMillis();
+            for (OverrideCopy copy : store.overrides().absentFor(local.overrideRetention(), now)) {
+                log.info("the status override of instance {} has expired", copy.id());
+                long version = Math.max(copy.override().version() + 1, millis);
+                store.overrides()
+                        .merge(new OverrideCopy(copy.id(), new StatusOverride(InstanceStatus.UP, "", version), 0), now);
+            }
+            return null;
+        });
+    }
+
+    private long deadline() {
+        return clock.get().nanos() + PAGE_DEADLINE.toNanos();
+    }
+
+    public void close() {
+        closed = true;
+    }
+}

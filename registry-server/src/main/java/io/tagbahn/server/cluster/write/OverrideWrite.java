@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.store.StatusOverrides;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets or clears one status override with a quorum read and a quorum write (Attiya, Bar-Noy and Dolev, 1995).
+ *
+ * <p>The read finds the newest version on a majority of the nodes. The write sends a higher one to all nodes, and
+ * succeeds once a majority has it on disk. Any two majorities overlap, so a later write wins whatever the clocks say,
+ * and a message that arrives late changes nothing.
+ *
+ * <p>Nodes of older versions lack these calls and do not vote. They receive the override with the instance's record.
+ */
+final class OverrideWrite {
+
+    /** What all writes share. */
+    record Context(
+            Supplier<ClusterView> view,
+            LocalStore local,
+            Replicas peers,
+            WriteFanOut fanOut,
+            Duration peerTimeout,
+            Scheduler timer,
+            LongSupplier ticker) {}
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(OverrideWrite.class);
+
+    private final Context context;
+    private final WriteRequest.StatusChange change;
+    private final InstanceId id;
+    private final long deadlineNanos;
+    private final CompletableFuture<Void> written = new CompletableFuture<>();
+
+    // The read phase. Guarded by this, like the fields below.
+    private final Set<String> responsive = new HashSet<>();
+    private final Set<String> older = new HashSet<>();
+    private StatusOverride newest = StatusOverride.NONE;
+    private Change.@Nullable RecordCopy record;
+    private long removedUpTo;
+    private int homesRead;
+
+    // The write phase.
+    private final Set<String> pending = new HashSet<>();
+    private final Set<String> diskFailed = new TreeSet<>();
+    private int voters;
+    private int durable;
+
+    private OverrideWrite(Context context, WriteRequest.StatusChange change, long deadlineNanos) {
+        this.context = context;
+        this.change = change;
+        this.id = change.id();
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    static CompletionStage<Void> execute(Context context, WriteRequest.StatusChange change, long deadlineNanos) {
+        return new OverrideWrite(context, change, deadlineNanos).execute();
+    }
+
+    private CompletionStage<Void> execute() {
+        ClusterView view = context.view().get();
+        // Read the clock first, so that this write does not become newer if the process is paused halfway.
+        return context.local()
+                .write(deadlineNanos, (store, now) -> {
+                    store.overrides().checkLimit(id, change.status());
+                    return store.clock().millis(now);
+                })
+                .thenCompose(millis -> read(view).thenCompose(done -> decide(view, millis)));
+    }
+
+    private CompletionStage<Void> read(ClusterView view) {
+        long nowNanos = context.ticker().getAsLong();
+        long untilNanos = context.fanOut().untilNanos(nowNanos + (deadlineNanos - nowNanos) / 2);
+        Collection<String> homes = view.homes(id);
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        for (Replica node : replicas(view)) {
+            if (node.isStalled()) {
+                continue;
+            }
+            calls.add(node.override(id, untilNanos).whenComplete((override, error) -> onRead(node, override, error)));
+            if (homes.contains(node.id())) {
+                calls.add(node.copiesOf(node.id(), List.of(id), untilNanos).thenAccept(page -> onHome(page.changes())));
+            }
+        }
+        return Futures.all(calls);
+    }
+
+    private List<Replica> replicas(ClusterView view) {
+        return view.reachable().keySet().stream()
+                .flatMap(node -> context.peers().get(node, view).stream())
+                .toList();
+    }
+
+    private synchronized void onRead(Replica node, StatusOverride override, @Nullable Throwable error) {
+        if (error == null) {
+            responsive.add(node.id());
+            learn(override);
+        } else if (Futures.cause(error) instanceof RegistryFault) {
+            older.add(node.id());
+        }
+    }
+
+    private synchronized void onHome(List<Change> changes) {
+        homesRead++;
+        for (Change stored : changes) {
+            if (stored instanceof Change.RecordCopy copy) {
+                learn(copy.override());
+                record = record == null || copy.generation() > record.generation() ? copy : record;
+            } else if (stored instanceof Change.Removal) {
+                removedUpTo = Math.max(removedUpTo, stored.generation());
+            }
+        }
+    }
+
+    private void learn(StatusOverride override) {
+        newest = override.version() > newest.version() ? override : newest;
+    }
+
+    private synchronized CompletionStage<Void> decide(ClusterView view, long millis) {
+        voters = view.voters() - older.size();
+        if (context.ticker().getAsLong() - deadlineNanos >= 0) {
+            throw new NotReady("the deadline has passed; the status was not changed", Optional.of(RETRY_AFTER));
+        }
+        if (responsive.size() <= voters / 2) {
+            throw new NotReady(
+                    "only " + responsive.size() + " of " + voters + " nodes responded and a status override needs a"
+                            + " majority; the status was not changed",
+                    Optional.of(RETRY_AFTER));
+        }
+        StatusOverride override =
+                new StatusOverride(change.status(), change.reason(), Math.max(newest.version() + 1, millis));
+        Change.RecordCopy registered = record;
+        if (registered != null && registered.generation() > removedUpTo) {
+            return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);
+        }
+        return askOlder(view).thenCompose(known -> {
+            if (!known) {
+                checkUnregistered(view);
+            }
+            return write(override);
+        });
+    }
+
+    private synchronized void checkUnregistered(ClusterView view) {
+        if (newest.status() == InstanceStatus.UP && homesRead <= view.homesWanted() / 2) {
+            throw new NotReady(
+                    "too few homes of instance " + id + " responded; the status was not changed",
+                    Optional.of(RETRY_AFTER));
+        }
+        StatusOverrides.checkUnregistered(id, newest, change.status());
+    }
+
+    private CompletionStage<?> sendToOlder(ClusterView view, Change.RecordCopy copy, StatusOverride override) {
+        Map<String, Change> changes = WriteFanOut.changesByNode(view, copy.withOverride(override), List.of());
+        // A node that did not respond may be an older one too.
+        changes.keySet().removeAll(responsive);
+        CompletionStage<?> sent = context.fanOut().send(view, changes, deadlineNanos);
+        return older.isEmpty() ? CompletableFuture.completedFuture(null) : sent;
+    }
+
+    /** Has older nodes change their override of an unregistered instance. Returns true if any of them had one. */
+    private CompletionStage<Boolean> askOlder(ClusterView view) {
+        CompletionStage<Boolean> known = CompletableFuture.completedFuture(false);
+        for (Replica node : replicas(view)) {
+            if (older.contains(node.id())) {
+                known = known.thenCombine(
+                        node.applyAsPrimary(change, context.fanOut().untilNanos(deadlineNanos))
+                                .handle((response, error) -> error == null),
+                        Boolean::logicalOr);
+            }
+        }
+        return known;
+    }
+
+    private synchronized CompletionStage<Void> write(StatusOverride override) {
+        List<Replica> nodes = replicas(context.view().get()).stream()
+                .filter(node -> !older.contains(node.id()))
+                .toList();
+        voters = Math.max(voters, nodes.size());
+        nodes.forEach(node -> pending.add(node.id()));
+        Scheduler timer = context.timer();
+        // With a majority, wait no longer than a peer timeout for the rest. Anti-entropy reaches them.
+        Scheduler.Scheduled patience = timer.after(context.peerTimeout(), this::stopWaitingForAll);
+        Scheduler.Scheduled deadline = timer.after(
+                Duration.ofNanos(Math.max(0, deadlineNanos - context.ticker().getAsLong())), this::finish);
+        for (Replica node : nodes) {
+            node.storeOverride(id, override, deadlineNanos).whenComplete((saved, error) -> onWrite(node, saved));
+        }
+        return written.whenComplete((done, error) -> {
+            patience.cancel();
+            deadline.cancel();
+            if (error == null) {
+                String reason = change.reason().isEmpty() ? "" : ": " + change.reason();
+                log.info("status of instance {} overridden to {}{}", id, change.status(), reason);
+            }
+        });
+    }
+
+    /** @param saved null if the node did not respond */
+    private synchronized void onWrite(Replica node, @Nullable Boolean saved) {
+        pending.remove(node.id());
+        if (saved != null && saved) {
+            durable++;
+        } else if (saved != null) {
+            diskFailed.add(node.id());
+        }
+        finishIfDecided();
+    }
+
+    private synchronized void stopWaitingForAll() {
+        responsive.clear();
+        finishIfDecided();
+    }
+
+    private void finishIfDecided() {
+        if (pending.isEmpty() || (durable > voters / 2 && pending.stream().noneMatch(responsive::contains))) {
+            finish();
+        }
+    }
+
+    private synchronized void finish() {
+        if (durable > voters / 2) {
+            written.complete(null);
+        } else {
+            written.completeExceptionally(failure());
+        }
+    }
+
+    private RegistryException failure() {
+        String outcome = "the status may be in effect, but only " + durable + " of " + voters
+                + " nodes have it on disk, so it may be lost; ";
+        return diskFailed.isEmpty()
+                ? new NotReady(outcome + "retry the call", Optional.of(RETRY_AFTER))
+                : new RegistryFault(outcome + "check the free space and the logs of " + String.join(", ", diskFailed));
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.ClockReading;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.thrift.peer.Word;
+import io.tagbahn.wire.WireInstance;
+
+/** Maps status overrides to and from their Thrift types. */
+final class WireOverride {
+
+    private WireOverride() {}
+
+    static Word toWire(StatusOverride override) {
+        return new Word(WireInstance.toWire(override.status()), override.reason(), override.version());
+    }
+
+    /** @throws InvalidArgument if the version is negative */
+    static StatusOverride fromWire(Word wire) {
+        if (wire.getVersion() < 0) {
+            throw new InvalidArgument("word.version", "must be at least 0, got " + wire.getVersion());
+        }
+        return new StatusOverride(WireInstance.fromWire(wire.getStatus()), wire.getReason(), wire.getVersion());
+    }
+
+    static io.tagbahn.thrift.peer.OverridePage toWire(OverridePage page) {
+        return new io.tagbahn.thrift.peer.OverridePage(
+                page.copies().stream()
+                        .map(copy -> new io.tagbahn.thrift.peer.OverrideCopy(
+                                copy.id().value(), toWire(copy.override()), copy.absentMillis()))
+                        .toList(),
+                page.more(),
+                page.clock().wallMillis(),
+                page.clock().hybridMillis());
+    }
+
+    static OverridePage fromWire(io.tagbahn.thrift.peer.OverridePage wire) {
+        return new OverridePage(
+                wire.getCopies().stream()
+                        .map(copy -> new OverrideCopy(
+                                new InstanceId(copy.getInstanceId()), fromWire(copy.getWord()), copy.getAbsentMillis()))
+                        .toList(),
+                wire.isMore(),
+                new ClockReading(wire.getWallMillis(), wire.getHybridMillis()));
+    }
+}

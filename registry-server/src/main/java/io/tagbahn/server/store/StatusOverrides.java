@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.StatusOverride;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The status overrides of the whole cluster: a last-writer-wins map that every node keeps in full. Confined to the
+ * store's writer.
+ *
+ * <p>A cleared override stays as a tombstone, so that a node which missed the clearing cannot restore it. Tombstones
+ * are bounded by number, not by age, because a node may be away for any time.
+ */
+public final class StatusOverrides {
+
+    /** The number of tombstones kept, newest first. It is not a setting, because all nodes must keep the same ones. */
+    public static final int CLEARED_MAX = 10_000;
+
+    /** Caps the absence that a file or another node reports, so that it fits into nanoseconds. */
+    private static final long ABSENT_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
+
+    private static final Comparator<StatusOverride> PRECEDENCE = Comparator.comparingLong(StatusOverride::version)
+            .thenComparing(StatusOverride::status)
+            .thenComparing(StatusOverride::reason);
+
+    /** @param seenNanos when the instance was last known to be registered; irrelevant while it is stored here */
+    private record Entry(InstanceId id, StatusOverride override, long seenNanos) {
+
+        boolean isCleared() {
+            return override.status() == InstanceStatus.UP;
+        }
+
+        long hash() {
+            long hash = ContentHash.mixed(ContentHash.of(id.value()), override.version());
+            return ContentHash.mixed(hash, ContentHash.of(override.status() + override.reason()));
+        }
+    }
+
+    private final NavigableMap<InstanceId, Entry> entries = new TreeMap<>();
+    private final NavigableSet<Entry> cleared = new TreeSet<>(
+            Comparator.comparingLong((Entry entry) -> entry.override().version())
+                    .thenComparing(Entry::id));
+
+    private final int countMax;
+    private final Predicate<InstanceId> isStored;
+    private final Consumer<InstanceId> listener;
+    private long digest;
+    private long changes;
+    private long sightings;
+
+    /**
+     * @param isStored whether this node stores a registration of the instance
+     * @param listener receives each instance whose override has changed
+     */
+    StatusOverrides(int countMax, Predicate<InstanceId> isStored, Consumer<InstanceId> listener) {
+        this.countMax = countMax;
+        this.isStored = isStored;
+        this.listener = listener;
+    }
+
+    /** Returns a hash that is equal on nodes with the same overrides and tombstones. */
+    public long digest() {
+        return digest;
+    }
+
+    /** Increases whenever an override is set or cleared. */
+    public long changes() {
+        return changes;
+    }
+
+    /** Increases whenever the time changes at which an instance with an override was last seen. */
+    public long sightings() {
+        return sightings;
+    }
+
+    /** Returns the newest override, with status UP if it was cleared. */
+    public StatusOverride newest(InstanceId id) {
+        Entry entry = entries.get(id);
+        return entry == null ? StatusOverride.NONE : entry.override();
+    }
+
+    /**
+     * Checks that an instance which is not registered may get this status. Clearing twice is allowed, so that a caller
+     * can repeat a call that failed halfway.
+     *
+     * @param newest the instance's current override
+     * @throws NotFound if it may not
+     */
+    public static void checkUnregistered(InstanceId id, StatusOverride newest, InstanceStatus status) {
+        if (newest.version() == 0 || (newest.status() == InstanceStatus.UP && status != InstanceStatus.UP)) {
+            throw new NotFound("instance " + id + " is not registered");
+        }
+    }
+
+    /**
+     * Checks the limit before a client's write. Copies are exempt: a node that dropped one would return a drained
+     * instance.
+     *
+     * @throws InvalidArgument if the write would exceed the limit on overrides
+     */
+    public void checkLimit(InstanceId id, InstanceStatus status) {
+        boolean adds = status != InstanceStatus.UP && newest(id).status() == InstanceStatus.UP;
+        if (adds && entries.size() - cleared.size() >= countMax) {
+            throw new InvalidArgument(
+                    "instanceId",
+                    "the limit of " + countMax + " status overrides is reached; set some instances back to UP or raise"
+                            + " limits.operator-statuses");
+        }
+    }
+
+    /** Stores a copy unless a newer one is known. Of equal copies, the shorter absence counts. */
+    public void merge(OverrideCopy copy, Now now) {
+        InstanceId id = copy.id();
+        StatusOverride override = copy.override().status() == InstanceStatus.UP
+                ? new StatusOverride(InstanceStatus.UP, "", copy.override().version())
+                : copy.override();
+        long absentMillis = Math.max(0, Math.min(ABSENT_MILLIS_MAX, copy.absentMillis()));
+        long seenNanos = now.nanos() - TimeUnit.MILLISECONDS.toNanos(absentMillis);
+        int order = PRECEDENCE.compare(override, newest(id));
+        if (order == 0) {
+            seen(id, seenNanos);
+        } else if (order > 0 && override.version() > 0) {
+            put(new Entry(id, override, seenNanos));
+        }
+    }
+
+    private void put(Entry entry) {
+        remove(entry.id());
+        entries.put(entry.id(), entry);
+        digest += entry.hash();
+        changes++;
+        if (entry.isCleared()) {
+            cleared.add(entry);
+        }
+        listener.accept(entry.id());
+        if (cleared.size() > CLEARED_MAX) {
+            InstanceId oldest = cleared.first().id();
+            remove(oldest);
+            listener.accept(oldest);
+        }
+    }
+
+    private void remove(InstanceId id) {
+        Entry entry = entries.remove(id);
+        if (entry != null) {
+            digest -= entry.hash();
+            cleared.remove(entry);
+        }
+    }
+
+    /** Records that an instance was registered at this time. */
+    void seen(InstanceId id, long nanos) {
+        Entry entry = entries.get(id);
+        if (entry != null && !entry.isCleared() && nanos - entry.seenNanos() >= 0) {
+            entries.put(id, new Entry(id, entry.override(), nanos));
+            sightings++;
+        }
+    }
+
+    private long absentMillis(Entry entry, Now now) {
+        return entry.isCleared() || isStored.test(entry.id())
+                ? 0
+                : TimeUnit.NANOSECONDS.toMillis(now.nanos() - entry.seenNanos());
+    }
+
+    /** Visits the overrides and tombstones in the order of their ids, until the visitor returns false. */
+    public void visit(Optional<InstanceId> after, Now now, Predicate<OverrideCopy> visitor) {
+        for (Entry entry :
+                after.map(id -> entries.tailMap(id, false)).orElse(entries).values()) {
+            if (!visitor.test(new OverrideCopy(entry.id(), entry.override(), absentMillis(entry, now)))) {
+                return;
+            }
+        }
+    }
+
+    /** Returns the overrides whose instances have been absent for longer than this. */
+    public List<OverrideCopy> absentFor(Duration time, Now now) {
+        List<OverrideCopy> absent = new ArrayList<>();
+        visit(Optional.empty(), now, copy -> {
+            if (copy.absentMillis() > time.toMillis()) {
+                absent.add(copy);
+            }
+            return true;
+        });
+        return absent;
+    }
+
+    /** Returns all overrides and tombstones, to be persisted. */
+    public List<OperatorStatus> snapshot(Now now) {
+        List<OperatorStatus> all = new ArrayList<>(entries.size());
+        for (Entry entry : entries.values()) {
+            StatusOverride override = entry.override();
+            OptionalLong goneSince = entry.isCleared() || isStored.test(entry.id())
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(now.epochMillis() - absentMillis(entry, now));
+            all.add(new OperatorStatus(
+                    entry.id(), override.status(), override.reason(), override.version(), goneSince));
+        }
+        return all;
+    }
+
+    /** Loads a snapshot. Instances that were registered when it was taken count as last seen now. */
+    public void restore(List<OperatorStatus> persisted, Now now) {
+        for (OperatorStatus saved : persisted) {
+            long absentMillis = now.epochMillis() - saved.goneSinceEpochMillis().orElse(now.epochMillis());
+            StatusOverride override = new StatusOverride(saved.status(), saved.reason(), saved.version());
+            merge(new OverrideCopy(saved.id(), override, absentMillis), now);
+        }
+    }
+}
