@@ -2,6 +2,7 @@
 package io.tagbahn.server.protocol;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The status that a node attaches to every response.
@@ -10,10 +11,21 @@ import java.util.List;
  * @param bootstrapped whether it is bootstrapped for that ring
  * @param selfPreserving whether self-preservation is pausing lease expiry
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
+ * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
  */
-public record ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
+public record ReplicaStatus(
+        long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings, OptionalLong layout) {
 
     public ReplicaStatus {
         completeRings = List.copyOf(completeRings);
+    }
+
+    public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
+        this(ring, bootstrapped, selfPreserving, completeRings, OptionalLong.empty());
+    }
+
+    /** Returns true if the node copied all it could and is still incomplete, because too many nodes were lost. */
+    public boolean hasLostData() {
+        return bootstrapped && completeRings.isEmpty();
     }
 }

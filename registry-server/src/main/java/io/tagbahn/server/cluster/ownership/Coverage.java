@@ -1,81 +1,109 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.ownership;
 
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ring.Placement;
+import io.tagbahn.server.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * The entries for which this node has complete data: those whose writes it has received without interruption since a
- * state transfer copied them. Immutable.
+ * The rings for which this node has complete data: it copied its share of each, and has received every write to that
+ * share since. Immutable.
  *
- * @param transfers for each state transfer, the ownership it was made for and each later one. An entry is covered if
- *     this node owned it in every step of one history. A step lists placements, of which one is enough.
+ * <p>A node's share of a ring contains its share of every ring with more members. When a node leaves, the others are
+ * therefore still complete for the previous ring while they copy the rest. When a node joins, they are complete for the
+ * new ring at once, and lose the previous one as soon as some node may have stopped writing to its owners.
  */
-public record Coverage(String self, List<List<List<Placement>>> transfers) {
+public final class Coverage {
 
-    private static final int TRANSFERS_MAX = 8;
-    private static final int STEPS_MAX = 64;
+    private static final int RINGS_MAX = 8;
 
-    public Coverage {
-        transfers = List.copyOf(transfers);
+    private final String self;
+    /** Newest first. */
+    private final List<Ring> rings;
+
+    private final List<Long> hashes;
+    /** The placements of the rings whose shares contain all others. */
+    private final List<Placement> widest;
+
+    private Coverage(String self, List<Ring> rings, int replicas) {
+        this.self = self;
+        this.rings = List.copyOf(rings);
+        this.hashes = rings.stream().map(ClusterView::hashOf).toList();
+        this.widest = rings.stream()
+                .filter(ring -> ring.contains(self))
+                .filter(ring -> rings.stream().noneMatch(other -> !other.equals(ring) && includes(other, ring)))
+                .map(ring -> new Placement(ring, replicas))
+                .toList();
     }
 
     static Coverage nothing(String self) {
-        return new Coverage(self, List.of());
+        return new Coverage(self, List.of(), 1);
     }
 
-    static Coverage transferred(String self, List<Placement> step) {
-        return new Coverage(self, List.of(List.of(step)));
-    }
-
-    /** Returns the coverage after an ownership change, which can only shrink it. */
-    Coverage and(List<Placement> step) {
-        List<List<List<Placement>>> after = new ArrayList<>();
-        for (List<List<Placement>> history : transfers) {
-            if (history.size() < STEPS_MAX) {
-                List<List<Placement>> longer = new ArrayList<>(history);
-                longer.add(step);
-                after.add(List.copyOf(longer));
-            }
-        }
-        return new Coverage(self, after);
-    }
-
-    /** Returns the coverage after another state transfer, which can only extend it. */
-    Coverage or(List<Placement> step) {
-        List<List<List<Placement>>> more = new ArrayList<>(transfers);
-        if (more.size() == TRANSFERS_MAX) {
-            more.remove(0);
-        }
-        more.add(List.of(step));
-        return new Coverage(self, more);
-    }
-
+    /** Returns true if this node has every instance that is registered under the entry. */
     public boolean covers(String entry) {
-        for (List<List<Placement>> history : transfers) {
-            if (coversAll(history, entry)) {
+        for (int i = 0; i < widest.size(); i++) {
+            if (widest.get(i).owns(self, entry)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean coversAll(List<List<Placement>> history, String entry) {
-        for (List<Placement> step : history) {
-            if (!owns(step, entry)) {
-                return false;
-            }
-        }
-        return true;
+    List<Ring> rings() {
+        return rings;
     }
 
-    private boolean owns(List<Placement> step, String entry) {
-        for (Placement placement : step) {
-            if (placement.owns(self, entry)) {
-                return true;
+    /** Returns the hashes of the rings, as other nodes know them. */
+    List<Long> hashes() {
+        return hashes;
+    }
+
+    /** Adds the rings of a view for which state transfer has finished. */
+    Coverage afterTransfer(ClusterView view) {
+        return new Coverage(self, with(with(rings, view.pendingRing()), view.currentRing()), view.replicas());
+    }
+
+    /**
+     * Applies a change of view: drops the rings that are no longer complete, and adds those that are implied.
+     *
+     * @param inUse the rings to whose owners all other nodes certainly still send writes
+     */
+    Coverage afterViewChange(ClusterView before, ClusterView view, Set<Ring> inUse) {
+        // A joining node knows only the rings it finds, so it sends no writes to the owners on earlier ones.
+        Set<Ring> written = joins(before, view)
+                ? new HashSet<>(
+                        List.of(before.currentRing(), before.pendingRing(), view.currentRing(), view.pendingRing()))
+                : inUse;
+        List<Ring> kept = rings.stream()
+                .filter(ring -> written.contains(ring) || written.stream().anyMatch(other -> includes(other, ring)))
+                .toList();
+        for (Ring ring : List.of(view.currentRing(), view.pendingRing())) {
+            if (kept.stream().anyMatch(complete -> includes(complete, ring))) {
+                kept = with(kept, ring);
             }
         }
-        return false;
+        return new Coverage(self, kept, view.replicas());
+    }
+
+    /** Returns true if this node's share of the smaller ring contains its share of the larger one. */
+    private boolean includes(Ring smaller, Ring larger) {
+        return smaller.contains(self) && larger.members().containsAll(smaller.members());
+    }
+
+    private static boolean joins(ClusterView before, ClusterView view) {
+        return view.reachable().keySet().stream()
+                .anyMatch(node ->
+                        !before.reachable().containsKey(node) || (view.isJoining(node) && !before.isJoining(node)));
+    }
+
+    private static List<Ring> with(List<Ring> rings, Ring newest) {
+        List<Ring> all = new ArrayList<>(List.of(newest));
+        rings.stream().filter(ring -> !ring.equals(newest)).limit(RINGS_MAX - 1).forEach(all::add);
+        return all;
     }
 }

@@ -17,8 +17,8 @@ final class LostMembers {
 
     private final Set<String> lost = new HashSet<>();
 
-    /** Notes the members that crashed or restarted between two views. */
-    void observe(ClusterView before, ClusterView now) {
+    /** Notes the members that crashed or restarted between two views, and returns the number lost so far. */
+    int observe(ClusterView before, ClusterView now) {
         for (Map.Entry<String, ClusterMember> entry : before.reachable().entrySet()) {
             NodeStage then = entry.getValue().stage();
             ClusterMember member = now.reachable().get(entry.getKey());
@@ -27,12 +27,10 @@ final class LostMembers {
                 lost.add(entry.getKey());
             }
         }
+        return lost.size();
     }
 
-    /** Returns true if at least this many members were lost, and resets the count. */
-    boolean resetAndReached(int most) {
-        boolean tooMany = lost.size() >= most;
+    void reset() {
         lost.clear();
-        return tooMany;
     }
 }

@@ -1,42 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.ownership;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
-import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * State transfer: copies the data this node owns from each node of the current ring, page by page.
  *
- * <p>First, all other nodes must see the same ring as this one. From then on they send it the writes for what it owns,
+ * <p>First, all other nodes must see the same rings as this one. From then on they send it the writes for what it owns,
  * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
  * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
  * <p>If this node may have missed deletions, its existing data is unconfirmed. At the end it drops each instance that
  * no home confirmed, provided that a quorum of the instance's homes supplied complete data.
  *
- * <p>A failed page is retried with jittered backoff until the view changes, which starts a new transfer. The node
+ * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The node
  * receives a record from every node that has it, so up to three times.
  */
 public final class StateTransfer {
@@ -59,22 +62,12 @@ public final class StateTransfer {
 
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
 
-    private final Ownership ownership;
+    private final Supplier<ClusterView> latestView;
     private final LocalStore local;
     private final Replicas peers;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
-    private long sequence;
-    private Set<String> unfinished = Set.of();
-    /** The nodes that have data to copy. */
-    private Set<String> sources = Set.of();
-    /** The sources whose own data may be incomplete for the ring. */
-    private Set<String> incomplete = Set.of();
-    /** True if unconfirmed data must be dropped when the copy ends. */
-    private boolean sweeping;
-
-    private @Nullable ClusterView target;
 
     /** @param random jitters retries */
     public StateTransfer(
@@ -84,7 +77,7 @@ public final class StateTransfer {
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.ownership = ownership;
+        this.latestView = ownership::view;
         this.local = local;
         this.peers = peers;
         this.timer = timer;
@@ -92,272 +85,173 @@ public final class StateTransfer {
         this.random = random;
     }
 
-    /** Cancels the transfer in progress. Local data stays unconfirmed until a later transfer confirms it. */
-    synchronized void abandon() {
-        sequence++;
-        target = null;
-        sweeping = true;
-    }
-
-    /** Starts a transfer, replacing any that is in progress. */
-    void start(ClusterView view) {
-        Set<String> others = new LinkedHashSet<>(view.reachable().keySet());
-        others.remove(view.self());
-        long transfer;
-        synchronized (this) {
-            transfer = ++sequence;
-            target = view;
-            unfinished = new LinkedHashSet<>(others);
-            sources = new LinkedHashSet<>();
-            incomplete = new HashSet<>();
-        }
-        if (others.isEmpty()) {
-            finish(view, transfer);
-        } else {
-            timer.after(BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())), () -> {
-                long nowNanos = ticker.getAsLong();
-                others.forEach(other -> awaitSameRing(new Waiting(view, other, transfer, RETRY_MIN, nowNanos)));
-            });
-        }
-    }
-
-    /** Starts copying, now that all nodes send this one their writes. */
-    private void copy(ClusterView view, long transfer) {
-        List<String> from;
-        synchronized (this) {
-            if (transfer != sequence) {
-                return;
-            }
-            from = List.copyOf(sources);
-            unfinished = new LinkedHashSet<>(sources);
-        }
-        if (from.isEmpty()) {
-            finish(view, transfer);
-        }
-        from.forEach(source -> page(new Page(view, source, ScanCursor.START, transfer, 0)));
-    }
-
-    /**
-     * Ends a transfer whose source has left the view. The next view starts a new one, even if the source is back by
-     * then.
-     */
-    private synchronized void giveUp(long transfer) {
-        if (transfer == sequence) {
-            target = null;
-        }
-    }
-
-    private boolean isSuperseded(long transfer) {
-        return !isLast(transfer);
-    }
-
-    /**
-     * The wait for one node to see the same ring.
-     *
-     * @param respondedNanos time of its last response, or of the first request
-     */
-    private record Waiting(ClusterView view, String other, long sequence, Duration delay, long respondedNanos) {
-
-        Waiting next(long newRespondedNanos) {
-            Duration twice = delay.multipliedBy(2);
-            return new Waiting(
-                    view, other, sequence, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX, newRespondedNanos);
-        }
-    }
-
-    private void awaitSameRing(Waiting waiting) {
-        ClusterView view = waiting.view();
-        String other = waiting.other();
-        Optional<Replica> peer = peers.get(other, ownership.view());
-        if (isSuperseded(waiting.sequence())) {
-            return;
-        }
-        if (peer.isEmpty()) {
-            giveUp(waiting.sequence());
-            return;
-        }
-        peer.get().hello(ticker.getAsLong() + PAGE_DEADLINE.toNanos()).whenComplete((node, error) -> {
-            long nowNanos = ticker.getAsLong();
-            if (error == null && node.ring() == view.hash()) {
-                addSource(view, other, node, waiting.sequence());
-                copyIfAllAgree(view, other, waiting.sequence());
-            } else if (error != null && nowNanos - waiting.respondedNanos() > UNREACHABLE_MAX.toNanos()) {
-                // Other nodes can reach it, or it would not be a member. Anti-entropy delivers the writes it
-                // coordinates.
-                log.warn("node {} is unreachable from this node; continuing state transfer without it", other);
-                copyIfAllAgree(view, other, waiting.sequence());
-            } else if (!isSuperseded(waiting.sequence())) {
-                Waiting next = waiting.next(error == null ? nowNanos : waiting.respondedNanos());
-                timer.after(waiting.delay(), () -> awaitSameRing(next));
-            }
-        });
-    }
-
-    private void copyIfAllAgree(ClusterView view, String other, long transfer) {
-        if (isDone(other, transfer)) {
-            copy(view, transfer);
-        }
-    }
-
-    /**
-     * A page request.
-     *
-     * @param failures failed attempts so far
-     */
-    private record Page(ClusterView view, String source, ScanCursor cursor, long sequence, int failures) {
-
-        Page next(ScanCursor newCursor) {
-            return new Page(view, source, newCursor, sequence, 0);
-        }
-
-        Page retried() {
-            return new Page(view, source, cursor, sequence, Math.min(DOUBLINGS_MAX, failures + 1));
-        }
-    }
-
-    private void page(Page page) {
-        Optional<Replica> from = peers.get(page.source(), ownership.view());
-        if (isSuperseded(page.sequence())) {
-            return;
-        }
-        if (from.isEmpty()) {
-            giveUp(page.sequence());
-            return;
-        }
-        String self = page.view().self();
-        from.get()
-                .copies(self, page.cursor(), ticker.getAsLong() + PAGE_DEADLINE.toNanos())
-                .whenComplete((copies, error) -> {
-                    if (isSuperseded(page.sequence())) {
-                        return;
-                    }
-                    if (error != null || copies.node().ring() != page.view().hash()) {
-                        // A node with another ring would omit entries that it thinks we do not own.
-                        retry(page);
+    /** Starts a transfer that reports its progress to the listener, on any thread. */
+    Run start(OwnershipEffect.StartTransfer order, Consumer<OwnershipEvent> listener) {
+        Run run = new Run(order.view());
+        List<String> others = order.view().reachable().keySet().stream()
+                .filter(node -> !node.equals(order.view().self()))
+                .toList();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        timer.after(
+                others.isEmpty() ? Duration.ZERO : BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())),
+                () -> begun.complete(null));
+        CompletionStage<Void> unused = begun.thenCompose(done -> forEach(
+                        others, (other, agreed) -> run.awaitSameRings(other, RETRY_MIN, ticker.getAsLong(), agreed)))
+                .thenCompose(done -> {
+                    listener.accept(new OwnershipEvent.RingsAgreed(order.id()));
+                    List<String> sources =
+                            others.stream().filter(run.sources::contains).toList();
+                    return forEach(sources, (source, copied) -> run.copy(source, ScanCursor.START, 0, copied));
+                })
+                .thenRun(() -> {
+                    Runnable finish = () -> {
+                        log.info("state transfer finished; {} other nodes see this node", others.size());
+                        listener.accept(new OwnershipEvent.TransferFinished(order.id(), run.sourceLostData));
+                    };
+                    if (order.sweep()) {
+                        run.sweep(0, finish);
                     } else {
-                        merge(page, copies);
+                        finish.run();
                     }
                 });
+        return run;
     }
 
-    /** Retries with jitter, so that nodes waiting for the same source do not retry in step. */
-    private void retry(Page page) {
-        timer.after(backoff(page.failures()), () -> page(page.retried()));
+    /** Starts a task for each node. The stage completes once each task has run the callback that it was given. */
+    private static CompletionStage<Void> forEach(List<String> nodes, BiConsumer<String, Runnable> task) {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (String node : nodes) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            all.add(done);
+            task.accept(node, () -> done.complete(null));
+        }
+        return Futures.all(all);
     }
 
+    /** Returns a jittered delay, so that nodes waiting for the same source do not retry in step. */
     private Duration backoff(int failures) {
-        long mostNanos = Math.min(RETRY_MAX.toNanos(), RETRY_MIN.toNanos() << failures);
+        long mostNanos = Math.min(RETRY_MAX.toNanos(), RETRY_MIN.toNanos() << Math.min(DOUBLINGS_MAX, failures));
         return Duration.ofNanos(mostNanos / 2 + random.nextLong(mostNanos / 2));
     }
 
-    private void merge(Page page, CopyPage copies) {
-        ClusterView view = page.view();
-        boolean isComplete = copies.node().completeRings().contains(view.hash());
-        if (!isComplete) {
-            markIncomplete(page.source(), page.sequence());
-        }
-        local.merge(
-                        copies.changes(),
-                        change -> isComplete && view.homes(change.id()).contains(page.source())
-                                ? LocalStore.Source.HOME
-                                : LocalStore.Source.HEARSAY,
-                        ticker.getAsLong() + PAGE_DEADLINE.toNanos())
-                .whenComplete((done, error) -> {
-                    if (error != null) {
-                        retry(page);
-                    } else if (copies.next().isPresent()) {
-                        page(page.next(copies.next().get()));
-                    } else if (isDone(page.source(), page.sequence())) {
-                        sweep(view, page.sequence(), 0);
-                    }
-                });
-    }
+    /** One transfer for one view. Once it is cancelled, its steps stop and never report back. */
+    final class Run {
+        private final ClusterView view;
+        /** The nodes that have data to copy. */
+        private final Set<String> sources = ConcurrentHashMap.newKeySet();
+        /** The sources whose own data may be incomplete for the ring. */
+        private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
 
-    private synchronized void markIncomplete(String source, long transfer) {
-        if (transfer == sequence) {
-            incomplete.add(source);
-        }
-    }
+        private volatile boolean sourceLostData;
+        private volatile boolean cancelled;
 
-    // ------------------------------------------------------------ dropping unconfirmed data
+        private Run(ClusterView view) {
+            this.view = view;
+        }
 
-    private void sweep(ClusterView view, long transfer, int failures) {
-        Set<String> complete = new HashSet<>();
-        synchronized (this) {
-            if (transfer != sequence) {
-                return;
-            }
-            if (sweeping) {
-                complete.addAll(sources);
-                complete.removeAll(incomplete);
-            }
+        void cancel() {
+            cancelled = true;
         }
-        if (complete.isEmpty()) {
-            finish(view, transfer);
-            return;
+
+        /** A member that has left the view needs no handling, because that cancels the transfer. */
+        private Optional<Replica> peer(String node) {
+            return cancelled ? Optional.empty() : peers.get(node, latestView.get());
         }
-        local.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
-                    for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
-                        if (hasQuorum(view.pendingHomes(stored.id()), complete)) {
-                            store.apply(new Change.Removal(stored.id(), stored.generation(), true), now);
+
+        /** A node with other rings would omit the entries that it thinks this node does not own. */
+        private boolean hasSameRings(ReplicaStatus node) {
+            return node.ring() == view.hash() && node.layout().orElse(view.layout()) == view.layout();
+        }
+
+        /** @param respondedNanos time of the node's last response, or of the first request */
+        private void awaitSameRings(String other, Duration delay, long respondedNanos, Runnable agreed) {
+            peer(other)
+                    .ifPresent(peer -> peer.hello(deadlineNanos()).whenComplete((node, error) -> {
+                        long nowNanos = ticker.getAsLong();
+                        if (error == null && hasSameRings(node)) {
+                            // Gossip may lag behind the other node's stage, so trust its own report too.
+                            if (node.bootstrapped() || !view.isJoining(other)) {
+                                sources.add(other);
+                            }
+                            agreed.run();
+                        } else if (error != null && nowNanos - respondedNanos > UNREACHABLE_MAX.toNanos()) {
+                            // Other nodes can reach it, or it would not be a member. Anti-entropy delivers its writes.
+                            log.warn(
+                                    "node {} is unreachable from this node; continuing state transfer without it",
+                                    other);
+                            agreed.run();
+                        } else {
+                            Duration twice = delay.multipliedBy(2);
+                            Duration next = twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX;
+                            long responded = error == null ? nowNanos : respondedNanos;
+                            timer.after(delay, () -> awaitSameRings(other, next, responded, agreed));
                         }
-                    }
-                })
-                .whenComplete((done, error) -> {
-                    if (error != null) {
-                        timer.after(
-                                backoff(failures), () -> sweep(view, transfer, Math.min(DOUBLINGS_MAX, failures + 1)));
-                    } else {
-                        finish(view, transfer);
-                    }
-                });
-    }
-
-    /**
-     * Returns true if a quorum of the homes supplied complete data, and so would have sent the instance if it existed.
-     */
-    private static boolean hasQuorum(Collection<String> homes, Set<String> complete) {
-        return homes.stream().filter(complete::contains).count() > homes.size() / 2;
-    }
-
-    private synchronized void addSource(ClusterView view, String other, ReplicaStatus node, long transfer) {
-        ClusterMember member = view.reachable().get(other);
-        // Gossip may lag behind the other node's stage, so trust its own report.
-        if (transfer == sequence && (node.bootstrapped() || member == null || member.stage() != NodeStage.JOINING)) {
-            sources.add(other);
+                    }));
         }
-    }
 
-    /** Marks a node as done in the current phase. Returns true if it was the last. */
-    private synchronized boolean isDone(String node, long transfer) {
-        return transfer == sequence && unfinished.remove(node) && unfinished.isEmpty();
-    }
+        private void copy(String source, ScanCursor cursor, int failures, Runnable copied) {
+            Runnable retry = () -> timer.after(backoff(failures), () -> copy(source, cursor, failures + 1, copied));
+            peer(source)
+                    .ifPresent(peer -> peer.copies(view.self(), cursor, deadlineNanos())
+                            .whenComplete((page, error) -> {
+                                if (cancelled || error != null || !hasSameRings(page.node())) {
+                                    retry.run();
+                                    return;
+                                }
+                                merge(source, page).whenComplete((done, failure) -> {
+                                    if (failure != null) {
+                                        retry.run();
+                                    } else {
+                                        page.next().ifPresentOrElse(next -> copy(source, next, 0, copied), copied);
+                                    }
+                                });
+                            }));
+        }
 
-    /** Returns true if the transfer in progress is for the same members and rings. */
-    synchronized boolean isFor(ClusterView view) {
-        ClusterView of = target;
-        return of != null
-                && of.pendingRing().equals(view.pendingRing())
-                && of.currentRing().equals(view.currentRing())
-                && of.reachable().keySet().equals(view.reachable().keySet());
-    }
+        private CompletionStage<?> merge(String source, CopyPage page) {
+            boolean isComplete = page.node().completeRings().contains(view.hash());
+            if (!isComplete) {
+                incomplete.add(source);
+            }
+            if (page.node().hasLostData()) {
+                sourceLostData = true;
+            }
+            return local.merge(
+                    page.changes(),
+                    change -> isComplete && view.homes(change.id()).contains(source)
+                            ? LocalStore.Source.HOME
+                            : LocalStore.Source.HEARSAY,
+                    deadlineNanos());
+        }
 
-    /** Returns true if no transfer has started after the one with this number. */
-    synchronized boolean isLast(long transfer) {
-        return transfer == sequence;
-    }
-
-    private void finish(ClusterView view, long transfer) {
-        synchronized (this) {
-            if (transfer != sequence) {
+        /** Drops each unconfirmed instance that a quorum of its homes would have sent if it existed. */
+        private void sweep(int failures, Runnable swept) {
+            if (cancelled) {
                 return;
             }
-            sweeping = false;
-            target = null; // a later transfer for the same ring must start afresh
+            Set<String> complete = new HashSet<>(sources);
+            complete.removeAll(incomplete);
+            local.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
+                        for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
+                            List<String> homes = view.pendingHomes(stored.id());
+                            // A cancelled transfer says nothing about data that was marked unconfirmed since.
+                            if (!cancelled
+                                    && homes.stream().filter(complete::contains).count() > homes.size() / 2) {
+                                store.apply(new Change.Removal(stored.id(), stored.generation(), true), now);
+                            }
+                        }
+                    })
+                    .whenComplete((done, error) -> {
+                        if (error != null) {
+                            timer.after(backoff(failures), () -> sweep(failures + 1, swept));
+                        } else {
+                            swept.run();
+                        }
+                    });
         }
-        log.info(
-                "state transfer finished; {} other nodes see this node",
-                view.reachable().size() - 1);
-        ownership.transferFinished(view, transfer);
+
+        private long deadlineNanos() {
+            return ticker.getAsLong() + PAGE_DEADLINE.toNanos();
+        }
     }
 }

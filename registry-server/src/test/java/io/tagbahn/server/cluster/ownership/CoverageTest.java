@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class CoveredRingsTest {
+class CoverageTest {
 
     private static final int REPLICAS = 2;
 
     private static ClusterView view(List<Ring> recent, String... members) {
         return ClusterView.of(
-                "a", Arrays.stream(members).map(CoveredRingsTest::member).toList(), REPLICAS, recent, List.of());
+                "a", Arrays.stream(members).map(CoverageTest::member).toList(), REPLICAS, recent, List.of());
     }
 
     private static ClusterMember member(String id) {
@@ -43,9 +43,9 @@ class CoveredRingsTest {
         ClusterView one = view(List.of(), "a");
         ClusterView two = view(List.of(one.currentRing()), "a", "b");
 
-        CoveredRings whole = CoveredRings.NONE.afterTransfer(one).afterViewChange(one, two, two.writeRings());
+        Coverage coverage = Coverage.nothing("a").afterTransfer(one).afterViewChange(one, two, two.writeRings());
 
-        assertThat(whole.rings()).containsExactlyInAnyOrder(one.currentRing(), two.currentRing());
+        assertThat(coverage.rings()).containsExactlyInAnyOrder(one.currentRing(), two.currentRing());
     }
 
     /** A node that joined later does not report what it would own under the older ring. */
@@ -56,13 +56,13 @@ class CoveredRingsTest {
         ClusterView three = view(List.of(one.currentRing(), two.currentRing()), "a", "b", "c");
         ClusterView without = view(List.of(one.currentRing(), two.currentRing(), three.currentRing()), "a", "c");
 
-        CoveredRings whole = CoveredRings.NONE
+        Coverage coverage = Coverage.nothing("a")
                 .afterTransfer(one)
                 .afterViewChange(one, two, two.writeRings())
                 .afterViewChange(two, three, three.writeRings())
                 .afterViewChange(three, without, without.writeRings());
 
-        assertThat(whole.rings())
+        assertThat(coverage.rings())
                 .contains(three.currentRing())
                 .doesNotContain(one.currentRing(), without.currentRing());
     }
@@ -72,10 +72,10 @@ class CoveredRingsTest {
         ClusterView three = view(List.of(), "a", "b", "c");
         ClusterView two = view(List.of(three.currentRing()), "a", "b");
 
-        CoveredRings whole = CoveredRings.NONE.afterTransfer(three).afterViewChange(three, two, two.writeRings());
+        Coverage coverage = Coverage.nothing("a").afterTransfer(three).afterViewChange(three, two, two.writeRings());
 
-        assertThat(whole.rings()).containsExactly(three.currentRing());
-        assertThat(whole.afterTransfer(two).rings()).contains(two.currentRing());
+        assertThat(coverage.rings()).containsExactly(three.currentRing());
+        assertThat(coverage.afterTransfer(two).rings()).contains(two.currentRing());
     }
 
     /** It received no data for the small ring, because it was not a member of it. */
@@ -86,10 +86,12 @@ class CoveredRingsTest {
         ClusterView three = view(List.of(before), "a", "b", "c");
         ClusterView two = view(List.of(before, three.currentRing()), "a", "b");
 
-        CoveredRings whole =
-                new CoveredRings(List.of(three.currentRing(), before)).afterViewChange(three, two, two.writeRings());
+        Coverage coverage = Coverage.nothing("a")
+                .afterTransfer(alone)
+                .afterTransfer(three)
+                .afterViewChange(three, two, two.writeRings());
 
-        assertThat(whole.rings()).contains(three.currentRing()).doesNotContain(two.currentRing());
+        assertThat(coverage.rings()).contains(three.currentRing()).doesNotContain(two.currentRing());
     }
 
     @Test
@@ -97,11 +99,11 @@ class CoveredRingsTest {
         ClusterView one = view(List.of(), "a");
         ClusterView two = view(List.of(one.currentRing()), "a", "b");
 
-        CoveredRings whole = CoveredRings.NONE
+        Coverage coverage = Coverage.nothing("a")
                 .afterTransfer(one)
                 .afterViewChange(one, two, two.writeRings())
                 .afterViewChange(two, two, Set.of(two.currentRing()));
 
-        assertThat(whole.rings()).containsExactly(two.currentRing());
+        assertThat(coverage.rings()).containsExactly(two.currentRing());
     }
 }

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.ownership;
+
+import io.tagbahn.server.cluster.view.ClusterMember;
+import java.util.List;
+
+/** An input of the {@link OwnershipMachine}. Reports about work that has since been replaced are ignored. */
+sealed interface OwnershipEvent {
+
+    record MembersChanged(List<ClusterMember> members) implements OwnershipEvent {}
+
+    /** Time has passed. */
+    record Tick() implements OwnershipEvent {}
+
+    /** This node learned that other members had declared it dead. */
+    record DeclaredDead() implements OwnershipEvent {}
+
+    /** The features on top of the cluster are ready to serve. */
+    record FeaturesReady() implements OwnershipEvent {}
+
+    record StoreUpdated(long id) implements OwnershipEvent {}
+
+    record StoreUpdateFailed(long id) implements OwnershipEvent {}
+
+    /** All other members see the rings of the transfer, so they send this node its writes. */
+    record RingsAgreed(long id) implements OwnershipEvent {}
+
+    /** @param sourceLostData whether a source reported that data may be missing from the whole cluster */
+    record TransferFinished(long id, boolean sourceLostData) implements OwnershipEvent {}
+}

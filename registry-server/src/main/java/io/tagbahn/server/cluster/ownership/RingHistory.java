@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.ownership;
+
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The previous rings, from which each new view is built. Writes go to their owners for the settle period, because other
+ * nodes may still read there.
+ */
+final class RingHistory {
+
+    /** Maximum previous rings that receive writes. */
+    private static final int RECENT_MAX = 16;
+
+    /** Maximum previous rings that listings can fall back on during state transfer for the current one. */
+    private static final int PAST_MAX = 4;
+
+    private final long settleNanos;
+    private final List<Recent> recent = new ArrayList<>();
+    private final List<Ring> past = new ArrayList<>();
+
+    private record Recent(Ring ring, long sinceNanos) {}
+
+    RingHistory(Duration settle) {
+        this.settleNanos = settle.toNanos();
+    }
+
+    ClusterView next(ClusterView before, List<ClusterMember> members, long nowNanos) {
+        recent.removeIf(ring -> nowNanos - ring.sinceNanos() >= settleNanos);
+        ClusterView bare = before.changed(members, List.of(), List.of());
+        if (!bare.currentRing().equals(before.currentRing())) {
+            past.add(0, before.currentRing());
+            if (past.size() > PAST_MAX) {
+                past.remove(PAST_MAX);
+            }
+            retire(before.currentRing(), nowNanos);
+        }
+        if (!bare.pendingRing().equals(before.pendingRing())
+                && !before.pendingRing().equals(before.currentRing())) {
+            // Other nodes may already have made the previous pending ring their current one.
+            retire(before.pendingRing(), nowNanos);
+        }
+        return bare.changed(members, recent.stream().map(Recent::ring).toList(), past);
+    }
+
+    private void retire(Ring ring, long nowNanos) {
+        recent.add(new Recent(ring, nowNanos));
+        if (recent.size() > RECENT_MAX) {
+            recent.remove(0);
+        }
+    }
+
+    /**
+     * Returns the rings that all nodes certainly still write to. Other nodes may have switched rings earlier than this
+     * one, and so drop the old ones earlier, but not by more than half the settle period.
+     */
+    Set<Ring> inUse(ClusterView view, long nowNanos) {
+        Set<Ring> rings = new HashSet<>(List.of(view.currentRing(), view.pendingRing()));
+        for (Recent ring : recent) {
+            if (nowNanos - ring.sinceNanos() < settleNanos / 2) {
+                rings.add(ring.ring());
+            }
+        }
+        return rings;
+    }
+
+    /** Returns the time until a ring leaves {@link #inUse} or the view, or {@link Long#MAX_VALUE}. */
+    long nanosUntilChange(long nowNanos) {
+        long least = Long.MAX_VALUE;
+        for (Recent ring : recent) {
+            long ageNanos = nowNanos - ring.sinceNanos();
+            least = Math.min(least, (ageNanos < settleNanos / 2 ? settleNanos / 2 : settleNanos) - ageNanos);
+        }
+        return least;
+    }
+}

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.history.History;
+import io.tagbahn.history.Partition;
+import io.tagbahn.history.Report;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.sim.SwimCluster;
+import io.tagbahn.server.store.LeaseTerms;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * A seeded mix of faults under a {@link HistoryWorkload}.
+ *
+ * <p>Faults come in episodes. An episode kills or pauses at most two nodes, and may overlap with joins and leaves. The
+ * next one begins as soon as all nodes have their data, often while previous rings are still in use.
+ */
+final class HistoryScenario {
+
+    private static final int NODES = 5;
+    private static final int NODES_MIN = 4;
+    private static final int NODES_MAX = 7;
+    private static final int EPISODES = 4;
+    static final Duration TOMBSTONE = Duration.ofSeconds(20);
+    private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
+    /** From the end of a partition: the merge of the member lists, the settle period and an anti-entropy round. */
+    private static final Duration CONVERGENCE = Duration.ofSeconds(20);
+
+    private static final Duration WATCH_DELAY = Duration.ofSeconds(8);
+
+    final SimulatedCluster cluster;
+    final HistoryWorkload workload;
+
+    private final History history;
+    private final SplittableRandom random;
+    private final Set<SimulatedNode> leaving = new HashSet<>();
+    /** The nodes that should be running once the episode has ended. */
+    private int expected;
+
+    private int nextNode;
+    private int faultsPending;
+
+    HistoryScenario(long seed, int replicas) {
+        LeaseTerms defaults = NodeConfig.defaults().lease();
+        this.cluster = new SimulatedCluster(
+                seed,
+                replicas,
+                new LeaseTerms(
+                        HistoryWorkload.LEASE,
+                        defaults.leaseMin(),
+                        defaults.leaseMax(),
+                        TOMBSTONE,
+                        defaults.operatorStatus()));
+        this.history = new History(cluster::nowNanos);
+        this.workload = new HistoryWorkload(cluster, history);
+        this.random = cluster.random.split();
+        cluster.writerDelayNanosMax = SimulatedCluster.MILLI;
+        cluster.echoes = 0.02;
+        cluster.echoAfterMax = TOMBSTONE.dividedBy(4);
+    }
+
+    /** Runs the random scenario of a seed. Half of the seeds use three replicas. */
+    static Report random(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, Math.min(3, 1 + (int) (seed % 4)));
+        scenario.start();
+        for (int i = 0; i < EPISODES; i++) {
+            scenario.episode();
+        }
+        return scenario.finish();
+    }
+
+    /** Starts the nodes a moment apart, and the workload. */
+    void start() {
+        join();
+        awaitRecovery();
+        workload.start();
+        while (expected < NODES) {
+            cluster.run(upTo(1_500));
+            join();
+        }
+        awaitRecovery();
+    }
+
+    Report finish() {
+        workload.stopWriting();
+        cluster.run(WATCH_DELAY.plusSeconds(1));
+        workload.recordWatches(WATCH_DELAY);
+        return history.check();
+    }
+
+    private void episode() {
+        cluster.run(upTo(random.nextBoolean() ? 1_000 : 7_000));
+        if (random.nextInt(3) == 0) {
+            skewClock();
+        }
+        if (random.nextInt(4) == 0) {
+            fillDisk();
+        }
+        switch (random.nextInt(16)) {
+            case 0, 1 -> partition();
+            case 2 -> restartAll();
+            default -> mixedFaults();
+        }
+        awaitRecovery();
+        cluster.fullDisks.clear();
+    }
+
+    private void mixedFaults() {
+        int spreadMillis = List.of(1, 1, 500, 4_000).get(random.nextInt(4));
+        for (int i = Math.min(2, random.nextInt(4)); i > 0; i--) {
+            after(upTo(spreadMillis), random.nextInt(3) == 0 ? this::pause : this::killAndRestart);
+        }
+        for (int i = random.nextInt(3); i > 0; i--) {
+            after(upTo(4_000), random.nextBoolean() ? this::join : this::leave);
+        }
+    }
+
+    private void after(Duration delay, Runnable fault) {
+        faultsPending++;
+        cluster.at(delay, () -> {
+            faultsPending--;
+            fault.run();
+        });
+    }
+
+    private Duration upTo(int millis) {
+        return Duration.ofMillis(random.nextInt(millis));
+    }
+
+    private SimulatedNode anyNode() {
+        List<SimulatedNode> nodes = cluster.running();
+        return nodes.get(random.nextInt(nodes.size()));
+    }
+
+    /** Runs until every expected node is ready and has the data for the same ring. Old rings may still be in use. */
+    void awaitRecovery() {
+        if (!cluster.runUntil(this::hasRecovered, RECOVERY_MAX)) {
+            throw new AssertionError(
+                    cluster.members.seedText() + ": the cluster did not recover within " + RECOVERY_MAX);
+        }
+    }
+
+    private boolean hasRecovered() {
+        List<SimulatedNode> running = cluster.running();
+        return faultsPending == 0
+                && running.size() == expected
+                && running.stream().allMatch(node -> {
+                    ClusterView view = node.cluster.view();
+                    return view.reachable().size() == expected
+                            && view.currentRing().size() == expected
+                            && node.cluster.ownership().isBootstrapped();
+                });
+    }
+
+    // ------------------------------------------------------------ faults
+
+    void join() {
+        if (expected < NODES_MAX) {
+            history.event("start n" + nextNode);
+            cluster.start(nextNode++);
+            expected++;
+        }
+    }
+
+    private void leave() {
+        SimulatedNode node = anyNode();
+        if (expected > NODES_MIN
+                && cluster.running().size() > NODES_MIN
+                && node.cluster.isReady()
+                && leaving.add(node)) {
+            history.event("leave " + node.id);
+            cluster.leave(node.id);
+            expected--;
+        }
+    }
+
+    void kill(SimulatedNode node) {
+        history.event("kill " + node.id);
+        cluster.kill(node.id);
+        expected--;
+    }
+
+    void restart(SimulatedNode node) {
+        history.event("restart " + node.id);
+        cluster.start(node.number);
+        expected++;
+    }
+
+    private void killAndRestart() {
+        SimulatedNode node = anyNode();
+        if (leaving.contains(node)) {
+            return;
+        }
+        if (random.nextInt(4) == 0) {
+            history.event("power off " + node.id);
+            cluster.crash(node.id);
+            expected--;
+        } else {
+            kill(node);
+        }
+        if (expected >= NODES_MIN && random.nextInt(3) == 0) {
+            return;
+        }
+        boolean wiped = random.nextInt(3) == 0;
+        after(upTo(random.nextInt(8) == 0 ? 30_000 : 5_000), () -> {
+            if (wiped) {
+                history.event("erase the disk of " + node.id);
+                cluster.disks.remove(node.id);
+                cluster.members.disk(node.number).wipe();
+            }
+            restart(node);
+        });
+    }
+
+    private void pause() {
+        SimulatedNode node = anyNode();
+        Duration length = upTo(random.nextBoolean() ? 600 : 8_000);
+        history.event("pause " + node.id + " for " + length.toMillis() + " ms");
+        node.process.pause(length);
+        // A resumed node needs a moment to notice the pause.
+        after(length.plusSeconds(1), () -> {});
+    }
+
+    private void partition() {
+        List<String> side = new ArrayList<>();
+        for (SimulatedNode node : cluster.running()) {
+            if (random.nextBoolean()) {
+                side.add(node.id);
+                cluster.members.network().side(SwimCluster.address(node.number), 1);
+            }
+        }
+        Partition partition = history.partition(side + " from the rest");
+        cluster.run(upTo(15_000));
+        cluster.members.network().heal();
+        partition.healed(CONVERGENCE);
+        cluster.run(CONVERGENCE);
+    }
+
+    private void restartAll() {
+        history.registrationsLost(CONVERGENCE);
+        List<SimulatedNode> all = cluster.running();
+        // Until they have met, restarted nodes may form several clusters.
+        Partition starting = history.partition("all nodes restart");
+        all.forEach(this::kill);
+        all.forEach(node -> after(upTo(2_000), () -> restart(node)));
+        awaitRecovery();
+        starting.healed(CONVERGENCE);
+        cluster.run(CONVERGENCE);
+    }
+
+    private void skewClock() {
+        SimulatedNode node = anyNode();
+        Duration skew = Duration.ofSeconds(random.nextInt(-1, 2) * random.nextInt(random.nextBoolean() ? 5 : 3_600));
+        history.event("set the clock of " + node.id + " to " + skew.toSeconds() + " s ahead");
+        cluster.clockSkews.put(node.id, skew);
+    }
+
+    private void fillDisk() {
+        SimulatedNode node = anyNode();
+        history.event("fill the disk of " + node.id);
+        cluster.fullDisks.add(node.id);
+    }
+}
