@@ -3,15 +3,23 @@ package io.tagbahn.cli;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.server.node.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -137,6 +145,77 @@ final class DeploymentsTest {
                 .forEach(path -> assertThat(mounted).anyMatch(path::startsWith));
         assertThat(Duration.ofSeconds((Integer) requireNonNull(pod.get("terminationGracePeriodSeconds"))))
                 .isGreaterThan(config.cluster().handover().plus(config.drain()));
+    }
+
+    /** Root runs the pod's command as the pod's user. Any other user runs it as itself, on a volume with the same mode. */
+    @Test
+    @Tag("slow")
+    void podGetsItsFirstTokenOnAVolumeThatItDoesNotOwn(@TempDir Path folder) throws Exception {
+        Map<?, ?> pod = map(at(requireNonNull(manifests().get("StatefulSet/tagbahn")), "spec", "template", "spec"));
+        Path keys = folder.resolve("keys");
+        TestingRun.of("keys", "init", keys.toString());
+        TestingCertificates tls = new TestingCertificates(folder.resolve("tls"));
+        tls.issue("node", "ip:127.0.0.1");
+        Path data = Files.createDirectory(folder.resolve("data"));
+        TestingPod user =
+                new TestingPod(folder, (Integer) requireNonNull(at(pod, "securityContext", "runAsUser")), (Integer)
+                        requireNonNull(at(pod, "securityContext", "fsGroup")));
+        user.mountVolume(data);
+        user.mountSecret(keys);
+        user.mountSecret(folder.resolve("tls"));
+        String address = "127.0.0.1:" + FreePorts.next();
+        List<String> serve = list(map(list(pod.get("containers")).get(0)).get("args")).stream()
+                .map(String::valueOf)
+                .map(text -> text.replaceFirst("(--listen|--advertise|--seed)=.*", "$1=" + address)
+                        .replace("0.0.0.0:8500", "127.0.0.1:0")
+                        .replace("$(POD_NAME)", "tagbahn-0")
+                        .replace("/var/lib/tagbahn", data.toString())
+                        .replace("/etc/tagbahn/keys", keys.resolve("every-node").toString())
+                        .replace("/etc/tagbahn/tls/tls.crt", tls.certificate().toString())
+                        .replace("/etc/tagbahn/tls/tls.key", tls.key().toString()))
+                .distinct()
+                .toList();
+        String[] bootstrap = {"token", "bootstrap", "--data-dir", data.toString()};
+
+        try (TestingProcess node = user.start(serve)) {
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() ->
+                            node.err().contains("is ready") || !node.handle().isAlive());
+            assertThat(node.err()).contains("is ready");
+            try (TestingProcess exec = user.start(List.of(bootstrap))) {
+                assertThat(exec.exitCode()).as(exec.err()).isZero();
+                for (String token : List.of(exec.out(), TestingRun.of(bootstrap).out())) {
+                    String[] list = {
+                        "token",
+                        "list",
+                        "--registry",
+                        address,
+                        "--tls-ca",
+                        tls.authority().toString(),
+                        "--token",
+                        token.strip()
+                    };
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(() -> TestingRun.of(list).exitCode() == 0);
+                }
+            }
+        }
+    }
+
+    @Test
+    void tokenThatRootLeavesOnAFreshVolumeIsReadableByTheGroupOnly(@TempDir Path data) throws IOException {
+        TestingPod user = new TestingPod(data, 10_001, 10_001);
+        user.mountVolume(data);
+        assertThat(TestingRun.of("token", "bootstrap", "--data-dir", data.toString())
+                        .exitCode())
+                .isZero();
+        try (Stream<Path> files = Files.walk(data.resolve("access"))) {
+            for (Path file : files.toList()) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .matches(user.isSimulated() ? "rw.------" : "rw.rw.---");
+                assertThat(Files.getAttribute(file, "unix:gid")).isEqualTo(Files.getAttribute(data, "unix:gid"));
+            }
+        }
     }
 
     @Test

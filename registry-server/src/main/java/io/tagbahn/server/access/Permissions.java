@@ -8,6 +8,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class Permissions {
         }
     };
 
-    /** Permits renewing leases. */
+    /** Permits renewing leases. {@link #modify} checks each instance. */
     public static final Permission REGISTER = (caller, closure) -> caller.require(Scope.REGISTER);
 
     /** Permits deregistering. {@link #modify} checks the specific instance. */
@@ -169,10 +170,22 @@ public final class Permissions {
             // Do not name the offending entry: this caller may not read it.
             if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
                     .isPresent()) {
-                throw caller.denial(
-                        "may not modify instance " + stored.id() + ": it is limited" + describe(caller.limits()));
+                throw modifyDenial(caller, stored.id());
             }
         };
+    }
+
+    /** Permits a change to an id that is not registered. A denial equals that of {@link #modify}, and so reveals nothing. */
+    public static Permission modifyUnregistered(InstanceId id) {
+        return (caller, closure) -> {
+            if (isForeign(caller, id)) {
+                throw modifyDenial(caller, id);
+            }
+        };
+    }
+
+    private static Unauthorized modifyDenial(Principal caller, InstanceId id) {
+        return caller.denial("may not modify instance " + id + ": it is limited" + describe(caller.limits()));
     }
 
     /** Requires that a registration is still within the caller's limits after the given tags are removed. */
@@ -214,7 +227,7 @@ public final class Permissions {
      * Returns whether an id is the default id of an instance of a service outside the caller's limits. Status overrides
      * and generations outlive an instance, so a caller that claimed such an id could lock the real service out.
      */
-    public static boolean isForeign(Principal caller, InstanceId id) {
+    private static boolean isForeign(Principal caller, InstanceId id) {
         Matcher usual = USUAL_ID.matcher(id.value());
         return caller.limits().isOfNames()
                 && usual.matches()

@@ -98,6 +98,7 @@ public final class AccessService {
                         }
                         // Even a token that no node has saved is returned: it is valid, and losing it is harmless.
                         result.unsavedWarning().ifPresent(warnings::add);
+                        AuditEntry.addNodes(details, result);
                         return created.toNewToken(warnings);
                     });
         });
@@ -142,6 +143,7 @@ public final class AccessService {
      * @return the nodes that have not received the revocation yet; fails with {@link NotFound}
      */
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of("token", redact(id)));
         CompletionStage<List<String>> done = manageTokens(context, (deadlineNanos, caller) -> {
             Token known = tokens.current().token(id).orElseThrow(() -> new NotFound("no token has this id"));
             // A repeated call replicates again, so that its result is as reliable as the first one's.
@@ -153,11 +155,12 @@ public final class AccessService {
                     .get()
                     .replicate(List.of(repeated ? known : known.revokedAt(clock.instant())), deadlineNanos)
                     .thenApply(result -> {
+                        AuditEntry.addNodes(details, result);
                         result.requireDurable();
                         return result.missing();
                     });
         });
-        return guard.audited("revokeToken", Map.of("token", redact(id)), context, done);
+        return guard.audited("revokeToken", details, context, done);
     }
 
     private <T> CompletionStage<T> manageTokens(CallContext context, RequestGuard.AuthenticatedCall<T> call) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Access;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * @param caller the caller's self-reported name; not verified
  * @param from the caller's network address
  * @param what the operation's arguments, by name
- * @param outcome {@code done}, or the error type
+ * @param outcome {@code done}, or the error type; {@code NotFound} also if an idempotent call found nothing to remove
  * @param error the error message sent to the caller
  */
 public record AuditEntry(
@@ -32,6 +33,8 @@ public record AuditEntry(
         Map<String, String> what,
         String outcome,
         Optional<String> error) {
+
+    static final String DONE = "done";
 
     private static final int FIRST_PRINTABLE = 0x20;
 
@@ -49,6 +52,16 @@ public record AuditEntry(
         return outcome.equals(Unauthorized.class.getSimpleName())
                 || who.equals(Access.ANONYMOUS)
                 || who.equals(Access.UNKNOWN);
+    }
+
+    /** Adds the nodes on which a replicated change is not in effect, or not on disk, to an entry's arguments. */
+    static void addNodes(Map<String, String> what, BroadcastResult result) {
+        if (!result.missing().isEmpty()) {
+            what.put("notInEffectOn", String.join(",", result.missing()));
+        }
+        if (!result.unsaved().isEmpty()) {
+            what.put("notSavedOn", String.join(",", result.unsaved()));
+        }
     }
 
     /** Returns a copy with one more argument. */

@@ -70,6 +70,7 @@ public final class RegistryService {
     private final ServiceLimits limits;
     private final LongSupplier ticker;
     private final RequestGuard guard;
+    private final LimitedRenewals limitedRenewals;
     private final AtomicLong statusOverrideCount = new AtomicLong();
 
     public RegistryService(
@@ -87,6 +88,7 @@ public final class RegistryService {
         this.limits = limits;
         this.ticker = ticker;
         this.guard = guard;
+        this.limitedRenewals = new LimitedRenewals(guard, cluster, closures, ticker);
     }
 
     // ------------------------------------------------------------ writes
@@ -167,7 +169,9 @@ public final class RegistryService {
                         "must contain at most " + limits.leasesPerHeartbeatMax() + " leases, got " + leases.size()
                                 + "; split them across several calls");
             }
-            return cluster.get().coordinator().heartbeat(leases, deadlineNanos);
+            return caller.isUnlimited()
+                    ? cluster.get().coordinator().heartbeat(leases, deadlineNanos)
+                    : limitedRenewals.renew(caller, leases, deadlineNanos);
         });
     }
 
@@ -177,21 +181,71 @@ public final class RegistryService {
      * @return fails with {@link StaleGeneration} or {@link InvalidArgument}
      */
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
-        CompletionStage<Void> done = guard.write(
-                context,
-                Permissions.DEREGISTER,
-                (deadlineNanos, caller) -> withinLimits(caller, lease.instanceId(), deadlineNanos, known -> {
-                    // A limited token must not leave a tombstone that blocks later registrations by others.
-                    boolean ahead = !caller.isUnlimited() && lease.generation() > guard.epochMillis();
-                    return known.isEmpty() && (ahead || Permissions.isForeign(caller, lease.instanceId()))
-                            ? CompletableFuture.completedFuture(null)
-                            : cluster.get().coordinator().deregister(lease, deadlineNanos);
-                }));
+        return deregister(lease, context, IfUnregistered.SUCCEED);
+    }
+
+    /**
+     * Like {@link #deregister}, but then fails with {@link NotFound} if the instance was not registered and the caller
+     * has the read scope.
+     */
+    public CompletionStage<Void> deregisterExisting(LeaseRef lease, CallContext context) {
+        return deregister(lease, context, IfUnregistered.FAIL);
+    }
+
+    private enum IfUnregistered {
+        SUCCEED,
+        FAIL
+    }
+
+    private CompletionStage<Void> deregister(LeaseRef lease, CallContext context, IfUnregistered ifUnregistered) {
+        InstanceId id = lease.instanceId();
         // Audit only operator actions: a service that deregisters itself passes its generation.
-        return lease.generation() == 0 || guard.isOperator(context)
+        boolean audited = lease.generation() == 0 || guard.isOperator(context);
+        CompletionStage<Boolean> done = guard.write(context, Permissions.DEREGISTER, (deadlineNanos, caller) -> {
+            boolean fails = ifUnregistered == IfUnregistered.FAIL && caller.has(Scope.READ);
+            return remove(caller, lease, audited || fails, deadlineNanos).thenApply(existed -> {
+                if (fails && !existed) {
+                    throw new NotFound("instance " + id + " is not registered");
+                }
+                return existed;
+            });
+        });
+        CompletionStage<Boolean> logged = audited
                 ? guard.audited(
-                        "deregister", Map.of("instance", lease.instanceId().value()), context, done)
+                        "deregister",
+                        Map.of("instance", id.value()),
+                        context,
+                        done,
+                        existed -> existed ? AuditEntry.DONE : NotFound.class.getSimpleName())
                 : done;
+        return logged.thenAccept(existed -> {});
+    }
+
+    /**
+     * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back.
+     *
+     * @param findOut whether the result is worth a read
+     * @return false if the instance is known not to have been registered
+     */
+    private CompletionStage<Boolean> remove(Principal caller, LeaseRef lease, boolean findOut, long deadlineNanos) {
+        Function<Boolean, CompletionStage<Boolean>> removal = existed ->
+                cluster.get().coordinator().deregister(lease, deadlineNanos).thenApply(done -> existed);
+        if (!caller.isUnlimited()) {
+            // A limited token must not leave a tombstone that blocks later registrations by others.
+            return withinLimits(
+                    caller,
+                    lease.instanceId(),
+                    deadlineNanos,
+                    known -> known.isEmpty() && lease.generation() > guard.epochMillis()
+                            ? completed(false)
+                            : removal.apply(known.isPresent()));
+        }
+        return findOut
+                ? cluster.get()
+                        .record(lease.instanceId(), guard.preliminaryDeadline(deadlineNanos))
+                        .handle((known, error) -> error != null || known.isPresent())
+                        .thenCompose(removal)
+                : removal.apply(true);
     }
 
     /**
@@ -208,10 +262,15 @@ public final class RegistryService {
         if (caller.isUnlimited()) {
             return change.apply(Optional.empty());
         }
-        return cluster.get().record(id, deadlineNanos).thenCompose(known -> {
-            known.ifPresent(record -> guard.check(caller, Permissions.modify(record.instance(), record.entries())));
-            return change.apply(known);
-        });
+        return cluster.get()
+                .record(id, guard.preliminaryDeadline(deadlineNanos))
+                .thenCompose(known -> {
+                    guard.check(
+                            caller,
+                            known.map(record -> Permissions.modify(record.instance(), record.entries()))
+                                    .orElseGet(() -> Permissions.modifyUnregistered(id)));
+                    return change.apply(known);
+                });
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -130,6 +131,12 @@ public final class RequestGuard {
         }
     }
 
+    /** Returns the deadline of a read that precedes a write. A home that hangs must not use up the write's time. */
+    long preliminaryDeadline(long deadlineNanos) {
+        long nowNanos = ticker.getAsLong();
+        return nowNanos + Math.min(READ_DEADLINE_DEFAULT.toNanos(), (deadlineNanos - nowNanos) / 2);
+    }
+
     private static Overloaded deadlineExceeded() {
         return new Overloaded("deadline exceeded; the request was not executed", Signal.STOP, Optional.empty());
     }
@@ -214,6 +221,16 @@ public final class RequestGuard {
     /** Writes the outcome of an operator action to the audit log when it completes. */
     <T> CompletionStage<T> audited(
             String operation, Map<String, String> details, CallContext context, CompletionStage<T> done) {
+        return audited(operation, details, context, done, result -> AuditEntry.DONE);
+    }
+
+    /** @param outcome names the outcome of a request that did not fail */
+    <T> CompletionStage<T> audited(
+            String operation,
+            Map<String, String> details,
+            CallContext context,
+            CompletionStage<T> done,
+            Function<T, String> outcome) {
         return done.whenComplete((result, error) -> audit.record(new AuditEntry(
                 Instant.ofEpochMilli(access.epochMillis()),
                 node,
@@ -222,7 +239,9 @@ public final class RequestGuard {
                 context.caller(),
                 context.from(),
                 details,
-                error == null ? "done" : Futures.cause(error).getClass().getSimpleName(),
+                error == null
+                        ? outcome.apply(result)
+                        : Futures.cause(error).getClass().getSimpleName(),
                 Optional.ofNullable(error)
                         .map(failure -> String.valueOf(Futures.cause(failure).getMessage())))));
     }

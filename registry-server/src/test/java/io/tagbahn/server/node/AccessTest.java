@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -416,7 +417,7 @@ class AccessTest {
         assertThat(operator.discover("payments")).isEqualTo(1);
         String usual = "payments/10.0.0.1:80";
         long past = ahead - 600_000;
-        shop.deregister(usual, past);
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> shop.deregister(usual, past));
         operator.register(
                 new RegisterQuery(instance(usual, "payments", "10.0.0.1", 80), List.of()).setGeneration(past - 1));
         operator.deregister("other", ahead);
@@ -425,6 +426,43 @@ class AccessTest {
                                 .setGeneration(ahead - 1_000)))
                 .as("without limits as ever")
                 .isInstanceOf(StaleGeneration.class);
+    }
+
+    @Test
+    void batchWithAnotherServicesLeaseIsDeniedAndRenewsOnlyTheCallersOwn() {
+        Node first = node("a");
+        AccessCaller operator = operator(first);
+        Node second = node("b", first.advertised().toString());
+        await().atMost(Duration.ofSeconds(30)).until(() -> second.status().ready());
+        String token = operator.create(
+                        new TokenQuery(List.of(Scope.REGISTER)).setLimits(new TokenLimits().setNames(List.of("blog"))))
+                .getToken();
+        AccessCaller blog = caller(second, token);
+        List<LeaseRef> leases = new ArrayList<>();
+        leases.add(new LeaseRef("pay", operator.register("pay", "pay").getGeneration()));
+        for (int i = 0; i < 70; i++) {
+            leases.add(
+                    new LeaseRef("blog" + i, blog.register("blog" + i, "blog").getGeneration()));
+        }
+        TestingWeb web = new TestingWeb(second.httpAddress().orElseThrow());
+        ToLongFunction<String> left = id -> web.send(web.request("/v1/instances/" + id)
+                        .header("authorization", "Bearer " + operator.context().getToken()))
+                .json()
+                .path("leaseLeftMillis")
+                .asLong();
+        long before = left.applyAsLong("pay");
+
+        assertDenied(
+                Unauthorized.Reason.NOT_ALLOWED,
+                () -> blog.calls.heartbeat(new HeartbeatQuery(leases).setContext(blog.context())));
+
+        assertThat(left.applyAsLong("pay")).isLessThanOrEqualTo(before);
+        assertThat(left.applyAsLong("blog0")).isGreaterThan(left.applyAsLong("pay"));
+        leases.set(0, new LeaseRef("unregistered", 1));
+        assertThat(blog.calls
+                        .heartbeat(new HeartbeatQuery(leases).setContext(blog.context()))
+                        .getUnknown())
+                .containsExactly(leases.get(0));
     }
 
     @Test

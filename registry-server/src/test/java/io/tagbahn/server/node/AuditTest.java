@@ -91,6 +91,9 @@ class AuditTest {
                     "own",
                     caller.register(instance("own", "books", "10.0.0.2", 80)).getGeneration());
             caller.deregister("i1", 0);
+            caller.deregister("i1", 0);
+            TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
+            assertThat(web.delete("/v1/instances/nobody").status()).isEqualTo(404);
         }
 
         List<JsonNode> written = written();
@@ -103,7 +106,11 @@ class AuditTest {
                         "putOntology done",
                         "putOntology InvalidArgument",
                         "removeOntology done",
-                        "deregister done");
+                        "deregister done",
+                        "deregister NotFound",
+                        "deregister NotFound");
+        assertThat(written)
+                .allSatisfy(entry -> assertThat(entry.path("from").asText()).startsWith("127.0.0.1:"));
         JsonNode drained = written.get(0);
         assertThat(drained.get("who").asText()).isEqualTo("open");
         assertThat(drained.get("caller").asText()).isEqualTo("deploy");

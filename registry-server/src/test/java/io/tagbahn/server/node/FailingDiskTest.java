@@ -81,7 +81,9 @@ class FailingDiskTest {
             repairDisk("b");
             eventually(() -> metric(broken, "tagbahn_disk_unsaved_files") == 0);
             assertThat(folder.resolve("b/access/tokens")).hasSameTextualContentAs(folder.resolve("a/access/tokens"));
-            assertThat(Files.readAllLines(folder.resolve("b/audit.log"))).hasSize(3);
+            assertThat(Files.readAllLines(folder.resolve("b/audit.log")))
+                    .hasSize(3)
+                    .allMatch(line -> line.contains("\"notSavedOn\":\"b\""));
             cluster.kill("a");
             cluster.kill("b");
             cluster.start("b");

@@ -112,9 +112,10 @@ final class HttpAccessTest {
                 new Call("GET /v1/instances/{id}", "", "", 401, 404, 200),
                 new Call("PUT /v1/instances/{id}", "", instance, 401, 403, 200),
                 new Call("DELETE /v1/instances/{id}", "", "", 401, 403, 204),
-                new Call("PUT /v1/instances/{id}/lease", "?generation=1", "", 401, 409, 409),
+                new Call("PUT /v1/instances/{id}/lease", "?generation=1", "", 401, 403, 409),
                 new Call("PUT /v1/instances/{id}/status", "", "{'status':'up'}", 401, 403, 204),
                 new Call("POST /v1/heartbeats", "", "{'leases':[]}", 401, 200, 200),
+                new Call("POST /v1/heartbeats", "", "{'leases':[{'instanceId':'p','generation':1}]}", 401, 403, 200),
                 new Call("GET /v1/lookups", "?tag=payments", "", 401, 403, 200),
                 new Call("POST /v1/lookups", "", "{'tags':['payments']}", 401, 403, 200),
                 new Call("GET /v1/matches", "?concept=http://example.org/Money", "", 401, 403, 200),
@@ -164,6 +165,47 @@ final class HttpAccessTest {
                 .extracting(token -> send(operation[0], path + call.query(), call.body(), token)
                         .status())
                 .containsExactly(call.ofNone(), call.ofLimited(), call.ofFull());
+    }
+
+    private static long register(String id, String service, String token) {
+        String body = "{'service':'" + service + "','host':'10.0.0.1','port':80}";
+        return send("PUT", "/v1/instances/" + encoded(id), body, token)
+                .json()
+                .path("generation")
+                .asLong();
+    }
+
+    private static Answer renew(String id, long generation) {
+        return send("PUT", "/v1/instances/" + encoded(id) + "/lease?generation=" + generation, "", limited);
+    }
+
+    @Test
+    void denialRevealsNeitherTheGenerationNorWhetherADefaultIdIsRegistered() {
+        String id = "payments/10.0.0.1:80";
+        String path = "/v1/instances/" + encoded(id);
+        List<Answer> answers = new ArrayList<>(List.of(renew(id, 1), send("DELETE", path, "", limited)));
+        long generation = register(id, "payments", full);
+        for (long tried : List.of(generation - 1, generation, generation + 1)) {
+            answers.add(renew(id, tried));
+            answers.add(send("DELETE", path + "?generation=" + tried, "", limited));
+        }
+        assertThat(answers).extracting(Answer::status).containsOnly(403);
+        assertThat(answers.stream().map(answer -> answer.response().body()).distinct())
+                .hasSize(1);
+        send("DELETE", path, "", full);
+    }
+
+    @Test
+    void limitedTokenRenewsItsOwnLeaseUntilAnotherServiceTakesTheId() {
+        assertThat(renew("own", 1).status()).isEqualTo(404);
+        long first = register("own", "shop", limited);
+        assertThat(renew("own", first).status()).isEqualTo(204);
+        long second = register("own", "shop", limited);
+        assertThat(renew("own", first).status()).isEqualTo(409);
+        assertThat(renew("own", second).status()).isEqualTo(204);
+        register("own", "payments", full);
+        assertThat(renew("own", second).status()).isEqualTo(403);
+        send("DELETE", "/v1/instances/own", "", full);
     }
 
     @ParameterizedTest

@@ -10,7 +10,6 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
@@ -99,32 +98,8 @@ final class InstanceRoutes {
     }
 
     private CompletionStage<HttpReply> deregister(HttpCall call) {
-        InstanceId id = id(call);
-        LeaseRef lease = new LeaseRef(id, call.number("generation"));
-        // A caller without the read scope can still deregister, and never gets a 404. An unknown instance gets a 404
-        // but is deregistered anyway, so that a delayed registration cannot bring it back.
-        return registrations
-                .registration(id, call.context())
-                .thenApply(existing -> true)
-                .exceptionally(InstanceRoutes::assumeExists)
-                .thenCompose(existing -> registry.deregister(lease, call.context())
-                        .thenApply(done -> {
-                            if (!existing) {
-                                throw new NotFound("instance " + id + " is not registered");
-                            }
-                            return HttpReply.noContent();
-                        }));
-    }
-
-    private static boolean assumeExists(Throwable error) {
-        Throwable cause = error.getCause() == null ? error : error.getCause();
-        if (cause instanceof NotFound || cause instanceof Unauthorized) {
-            return cause instanceof Unauthorized;
-        }
-        if (cause instanceof RuntimeException failure) {
-            throw failure;
-        }
-        throw new IllegalStateException(cause);
+        LeaseRef lease = new LeaseRef(id(call), call.number("generation"));
+        return registry.deregisterExisting(lease, call.context()).thenApply(done -> HttpReply.noContent());
     }
 
     private CompletionStage<HttpReply> setStatus(HttpCall call) {

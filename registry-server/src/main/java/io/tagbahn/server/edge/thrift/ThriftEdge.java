@@ -96,7 +96,8 @@ public final class ThriftEdge {
                     LeaseRef lease =
                             WireLease.fromWire("lease", arguments.getQuery().getLease());
                     return registry.deregister(
-                            lease, context(arguments.getQuery().getContext(), call));
+                            lease,
+                            admission.admittedWithAddress(arguments.getQuery().getContext(), call));
                 });
         service.method(
                 "setStatus",

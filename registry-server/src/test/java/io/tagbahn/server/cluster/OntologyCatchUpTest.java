@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.ontology.Sha256;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.sim.SwimCluster;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that was cut off while an ontology changed. */
+class OntologyCatchUpTest {
+
+    private static final byte[] DOCUMENT = "<urn:a> <urn:p> <urn:b> .\n".getBytes(StandardCharsets.UTF_8);
+    private static final OntologyHead HEAD =
+            new OntologyHead("urn:shop", 1, Sha256.of(DOCUMENT), "application/n-triples", DOCUMENT.length);
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void nodeIsNotCurrentAfterAPartitionUntilItHasTheChange(long seed) {
+        SimulatedCluster cluster = new SimulatedCluster(seed, 3);
+        cluster.startAll(3);
+        SimulatedNode parted = cluster.running().get(2);
+        assertThat(cluster.runUntil(parted.ontologies::isCurrent, Duration.ofSeconds(1)))
+                .isTrue();
+        cluster.members.network().side(SwimCluster.address(parted.number), 1);
+        cluster.run(Duration.ofSeconds(20));
+        var put = cluster.running().get(0).ontologies.replicate(HEAD, DOCUMENT, () -> {}, cluster.deadline());
+        assertThat(cluster.runUntil(put.toCompletableFuture()::isDone, Duration.ofSeconds(5)))
+                .isTrue();
+
+        cluster.members.network().heal();
+        assertThat(cluster.runUntil(
+                        () -> parted.cluster.view().reachable().size() > 1
+                                && parted.cluster.isReady()
+                                && parted.ontologies.isCurrent(),
+                        Duration.ofMinutes(1)))
+                .isTrue();
+        assertThat(parted.ontologies.repository().active().has(HEAD))
+                .as(cluster.members.seedText())
+                .isTrue();
+    }
+}
