@@ -257,7 +257,7 @@ final class HistoryScenario {
 
     private void skewClock() {
         SimulatedNode node = anyNode();
-        Duration skew = Duration.ofSeconds(random.nextInt(-1, 2) * random.nextInt(random.nextBoolean() ? 5 : 3_600));
+        Duration skew = Duration.ofSeconds(random.nextLong(-1, 2) * random.nextInt(random.nextBoolean() ? 5 : 3_600));
         history.event("set the clock of " + node.id + " to " + skew.toSeconds() + " s ahead");
         cluster.clockSkews.put(node.id, skew);
     }
