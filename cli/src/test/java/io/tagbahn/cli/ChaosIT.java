@@ -66,8 +66,25 @@ final class ChaosIT {
         assertThat(row.get("notRegistered").getAsLong()).as(row.toString()).isZero();
     }
 
+    @Test
+    void historyOfOneRoundOfKillsHasNoViolation() {
+        List<JsonObject> rows = run(List.of("--duration", "1s", "--fault", "kill"), "history");
+        assertThat(rows).hasSize(1);
+        JsonObject row = rows.get(0);
+        assertThat(row.has("broken")).as(row.toString()).isFalse();
+        assertThat(row.get("violations").getAsLong()).as(row.toString()).isZero();
+        for (String figure : List.of("killFaults", "registrations", "tagLookups", "watchValues")) {
+            assertThat(row.get(figure).getAsLong()).as(figure + " in " + row).isPositive();
+        }
+    }
+
     private List<JsonObject> run(String... scenarios) {
+        return run(List.of(), scenarios);
+    }
+
+    private List<JsonObject> run(List<String> options, String... scenarios) {
         List<String> args = new ArrayList<>(List.of("bench", "chaos", "--quick", "--json", "--out", "out"));
+        args.addAll(options);
         for (String scenario : scenarios) {
             args.add("--scenario");
             args.add(scenario);

@@ -4,10 +4,12 @@ package io.tagbahn.history;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Records the operations of all clients on one clock, for {@link #check}. Thread-safe.
@@ -26,6 +28,7 @@ public final class History {
     private final List<Write> writes = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
     private final List<Partition> partitions = new ArrayList<>();
+    private final List<Interval> pastPartitions = new ArrayList<>();
     private final List<Interval> losses = new ArrayList<>();
     private final List<Violation.Event> events = new ArrayList<>();
     private int size;
@@ -96,6 +99,17 @@ public final class History {
     }
 
     /**
+     * Records a partition that was noticed only as it ended, such as a stall of an overloaded node.
+     *
+     * @param convergence the time that the cluster may take from now on to repair what the partition caused
+     */
+    public synchronized void pastPartition(Duration lasted, Duration convergence) {
+        grow(1);
+        long nowNanos = nowNanos();
+        pastPartitions.add(new Interval(nowNanos - lasted.toNanos(), nowNanos + convergence.toNanos()));
+    }
+
+    /**
      * Records that all registrations may be lost, as in a restart of the whole cluster. Status overrides must survive.
      * Call it just before the fault.
      *
@@ -121,8 +135,10 @@ public final class History {
 
     /** Checks all results recorded so far. */
     public synchronized Report check() {
-        List<Interval> partitioned =
-                partitions.stream().map(Partition::interval).toList();
+        List<Interval> partitioned = Stream.concat(
+                        partitions.stream().map(Partition::interval), pastPartitions.stream())
+                .sorted(Comparator.comparingLong(Interval::startNanos))
+                .toList();
         return new Checker(writes, partitioned, losses, events).check(results);
     }
 }

@@ -152,6 +152,19 @@ class HistoryTest {
     }
 
     @Test
+    void partitionCanBeRecordedAfterTheWritesThatItDelayed() {
+        registered("pay");
+        pass(1);
+        read();
+        history.pastPartition(Duration.ofSeconds(2), Duration.ofSeconds(1));
+        assertThat(violations()).isEmpty();
+
+        pass(2);
+        read();
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
     void heartbeatsDuringAPartitionCountOnlyAfterIt() {
         Write write = registered("pay");
         Partition partition = history.partition("n0 from n1");

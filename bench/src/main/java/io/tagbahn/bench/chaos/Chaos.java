@@ -28,7 +28,8 @@ public final class Chaos {
             new ChurnScenario(),
             new EverywhereScenario(),
             new UpgradeScenario(),
-            new CrashesScenario());
+            new CrashesScenario(),
+            new HistoryScenario());
 
     /** A quick run does not measure timing, so its scenarios can run concurrently. */
     private static final int QUICK_AT_ONCE = 3;
@@ -45,6 +46,7 @@ public final class Chaos {
      * @param folder holds the nodes' data and logs
      * @param seed the random seed
      * @param outageSeconds length of the outage in the {@code outage} scenario
+     * @param history parameters of the {@code history} scenario
      */
     public record Plan(
             List<String> scenarios,
@@ -53,7 +55,8 @@ public final class Chaos {
             boolean quick,
             Path folder,
             long seed,
-            OptionalInt outageSeconds) {
+            OptionalInt outageSeconds,
+            HistoryOptions history) {
 
         public Plan {
             scenarios = List.copyOf(scenarios);
@@ -88,6 +91,7 @@ public final class Chaos {
                 plan.quick(),
                 plan.seed(),
                 plan.outageSeconds(),
+                plan.history(),
                 progress,
                 new AtomicInteger());
         List<Scenario> wanted = ALL.stream()

@@ -31,6 +31,7 @@ record ChaosRun(
         boolean quick,
         long seed,
         OptionalInt outageSeconds,
+        HistoryOptions history,
         Consumer<String> progress,
         AtomicInteger clusters) {
 

@@ -84,7 +84,7 @@ final class CrashesScenario implements Scenario {
         try (ProcessCluster cluster = new ProcessCluster(
                         run.starter(),
                         run.freshFolder(name()),
-                        List.of("--replicas", Integer.toString(REPLICAS)),
+                        List.of("--replicas", Integer.toString(REPLICAS), "--set", "http.listen=off"),
                         Ports.free(run.nodesOr(NODES)));
                 RegistryClient services = RegistryClient.connect(
                         cluster.config().withLease(LeaseConfig.defaults().withDuration(LEASE)))) {

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,9 +37,7 @@ final class NetworkLab implements AutoCloseable {
             return Optional.of("needs root, for network namespaces");
         }
         for (String tool : List.of("ip", "nft")) {
-            try {
-                run("", List.of(tool, "-V"));
-            } catch (ScenarioFailure e) {
+            if (!Commands.isInstalled(tool)) {
                 return Optional.of("needs the command " + tool);
             }
         }
@@ -100,7 +95,7 @@ final class NetworkLab implements AutoCloseable {
         for (int host : to) {
             List<String> line = new ArrayList<>(on(host));
             line.addAll(List.of("nft", "-f", "-"));
-            run(
+            Commands.run(
                     "add table inet " + TABLE + "\n"
                             + "add chain inet " + TABLE + " in { type filter hook input priority 0; }\n"
                             + "add rule inet " + TABLE + " in ip saddr { " + sources + " } drop\n",
@@ -119,31 +114,14 @@ final class NetworkLab implements AutoCloseable {
         for (int host = 1; host <= hosts; host++) {
             List<String> line = new ArrayList<>(on(host));
             line.addAll(List.of("nft", "-f", "-"));
-            run("add table inet " + TABLE + "\ndelete table inet " + TABLE + "\n", line);
+            Commands.run("add table inet " + TABLE + "\ndelete table inet " + TABLE + "\n", line);
         }
     }
 
     private static void ip(String... arguments) {
         List<String> line = new ArrayList<>(List.of("ip"));
         line.addAll(List.of(arguments));
-        run("", line);
-    }
-
-    private static void run(String input, List<String> line) {
-        try {
-            Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-            try (OutputStream in = process.getOutputStream()) {
-                in.write(input.getBytes(StandardCharsets.UTF_8));
-            }
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (process.waitFor() != 0) {
-                throw new ScenarioFailure(String.join(" ", line) + ": " + output.strip());
-            }
-        } catch (IOException e) {
-            throw new ScenarioFailure(String.join(" ", line) + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw Waiting.interrupted();
-        }
+        Commands.run("", line);
     }
 
     /** Removes the namespaces and the bridge. Processes on the hosts keep running without a network. */

@@ -18,8 +18,8 @@ final class ProcessNode implements Watchable {
 
     private final HostPort address;
     private NodeStarter starter;
-    private NodeOrder order;
-    private @Nullable StartedNode started;
+    private volatile NodeOrder order;
+    private volatile @Nullable StartedNode started;
     private volatile boolean up;
 
     ProcessNode(NodeStarter starter, HostPort address, NodeOrder order) {
@@ -100,10 +100,15 @@ final class ProcessNode implements Watchable {
 
     /** Shuts the node down gracefully and returns whether it exited with 0. */
     boolean stop() {
-        up = false;
-        process().destroy();
+        terminate();
         awaitEnd();
         return process().exitValue() == 0;
+    }
+
+    /** Begins a graceful shutdown. */
+    void terminate() {
+        up = false;
+        process().destroy();
     }
 
     void freeze() {
@@ -122,19 +127,12 @@ final class ProcessNode implements Watchable {
     }
 
     void signal(String name) {
-        try {
-            Process kill = new ProcessBuilder(
-                            "kill", "-" + name, Long.toString(process().pid()))
-                    .start();
-            if (kill.waitFor() != 0) {
-                throw new ScenarioFailure(
-                        "cannot send SIG" + name + " to " + id() + ": kill exited with " + kill.exitValue());
-            }
-        } catch (IOException e) {
-            throw new ScenarioFailure("cannot send SIG" + name + " to " + id(), e);
-        } catch (InterruptedException e) {
-            throw Waiting.interrupted();
-        }
+        Commands.run("kill", "-" + name, Long.toString(pid()));
+    }
+
+    /** Makes every write to a file fail, as on a full disk, or lets them succeed again. This includes the log. */
+    void blockFileWrites(boolean blocked) {
+        Commands.run("prlimit", "--pid", Long.toString(pid()), blocked ? "--fsize=0:" : "--fsize=unlimited:");
     }
 
     /** Kills the process, if any, without waiting. */
@@ -143,6 +141,10 @@ final class ProcessNode implements Watchable {
         if (started != null) {
             started.process().destroyForcibly();
         }
+    }
+
+    long pid() {
+        return process().pid();
     }
 
     boolean isRunning() {
@@ -154,7 +156,7 @@ final class ProcessNode implements Watchable {
         return NodeClients.of(address);
     }
 
-    private void awaitEnd() {
+    void awaitEnd() {
         try {
             if (!process().waitFor(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
                 process().destroyForcibly();

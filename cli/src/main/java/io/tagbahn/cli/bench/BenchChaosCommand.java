@@ -4,7 +4,9 @@ package io.tagbahn.cli.bench;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tagbahn.bench.chaos.Chaos;
+import io.tagbahn.bench.chaos.FaultKind;
 import io.tagbahn.bench.chaos.Finding;
+import io.tagbahn.bench.chaos.HistoryOptions;
 import io.tagbahn.bench.chaos.NodeStarter;
 import io.tagbahn.cli.command.NodeProcess;
 import io.tagbahn.cli.console.Environment;
@@ -19,11 +21,15 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,12 +51,13 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
-            "lease, churn, everywhere, upgrade (needs --from). Only if named: crashes.",
+            "lease, churn, everywhere, upgrade (needs --from). Only if named: crashes, history.",
             "Exits with 1 if a scenario misses its target, and with 0 if all pass or are skipped.",
             "",
             "Examples:",
             "  tagbahn bench chaos --quick",
             "  tagbahn bench chaos --scenario kill --nodes 20 --out results",
+            "  tagbahn bench chaos --scenario history --duration 30m --seed 7",
             "  tagbahn bench chaos --scenario upgrade --from /opt/tagbahn-1.0"
         })
 final class BenchChaosCommand implements Callable<Integer> {
@@ -59,11 +66,15 @@ final class BenchChaosCommand implements Callable<Integer> {
     private static final int NODES_MAX = 100;
     private static final int TRIALS_MAX = 10_000;
     private static final int OUTAGE_MAX = 3_600;
+    private static final Duration DURATION_MAX = Duration.ofHours(1);
     private static final String UPGRADE = "upgrade";
 
     private final Environment environment;
 
-    @Option(names = "--scenario", paramLabel = "NAME", description = "Run this scenario. Repeatable. Default: all.")
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            description = "Run this scenario. Repeatable. Default: all but crashes and history.")
     private List<String> scenarios = new ArrayList<>();
 
     @Option(
@@ -83,6 +94,20 @@ final class BenchChaosCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description = "Stop the registry for this long in the outage scenario. Default: 60, or 10 with --quick.")
     private @Nullable Integer outage;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "DURATION",
+            description = "Inject faults for this long in the history scenario. Default: 5m, or 30s with --quick.")
+    private @Nullable Duration duration;
+
+    @Option(
+            names = "--fault",
+            paramLabel = "KIND",
+            description =
+                    "Inject this fault in the history scenario: kill, wipe, downtime, restart, pause, join, leave, "
+                            + "partition, skew or disk. Repeatable. Default: all.")
+    private List<String> faults = new ArrayList<>();
 
     @Option(
             names = "--from",
@@ -120,13 +145,14 @@ final class BenchChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
+        HistoryOptions history = new HistoryOptions(Optional.ofNullable(duration), faultKinds());
         NodeStarter starter =
                 build == null ? order -> NodeProcess.start(order, environment).started() : starter(build);
         Optional<NodeStarter> previous = previousBuild();
         Path outDir = out;
         Path folder = outDir == null ? Folders.temporary() : outDir;
-        Chaos.Plan plan =
-                new Chaos.Plan(scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage));
+        Chaos.Plan plan = new Chaos.Plan(
+                scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage), history);
         try {
             List<Finding> findings = run(plan, starter, previous);
             if (environment.stop().isRaised()) {
@@ -204,9 +230,27 @@ final class BenchChaosCommand implements Callable<Integer> {
         if (outage != null && (outage < 1 || outage > OUTAGE_MAX)) {
             throw new UsageError("--outage must be between 1 and " + OUTAGE_MAX + ", got " + outage);
         }
+        if (duration != null && (duration.toSeconds() < 1 || duration.compareTo(DURATION_MAX) > 0)) {
+            throw new UsageError("--duration must be between 1s and " + DURATION_MAX.toHours() + "h");
+        }
         if (trials != null && (trials < 1 || trials > TRIALS_MAX)) {
             throw new UsageError("--trials must be between 1 and " + TRIALS_MAX + ", got " + trials);
         }
+    }
+
+    private Set<FaultKind> faultKinds() {
+        Map<String, FaultKind> known = new LinkedHashMap<>();
+        EnumSet.allOf(FaultKind.class).forEach(kind -> known.put(kind.label(), kind));
+        for (String fault : faults) {
+            if (!known.containsKey(fault)) {
+                throw new UsageError(
+                        "--fault must be one of " + String.join(", ", known.keySet()) + ", got '" + fault + "'");
+            }
+        }
+        if (!faults.isEmpty()) {
+            known.keySet().retainAll(faults);
+        }
+        return Set.copyOf(known.values());
     }
 
     private static OptionalInt optional(@Nullable Integer value) {
@@ -220,7 +264,7 @@ final class BenchChaosCommand implements Callable<Integer> {
         String figures = finding.figures().entrySet().stream()
                 .map(figure -> figure.getKey() + "=" + figure.getValue())
                 .collect(Collectors.joining(" "));
-        environment.out().line(finding.outcome() + "  " + finding.scenario() + "  " + figures);
+        (finding.outcome() + "  " + finding.scenario() + "  " + figures).lines().forEach(environment.out()::line);
         if (!finding.aim().isEmpty()) {
             environment.out().line("        target: " + finding.aim());
         }
