@@ -2,6 +2,7 @@
 package io.tagbahn.text;
 
 import java.io.EOFException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
@@ -57,6 +58,9 @@ public final class Causes {
                 : NOISE.matcher(cause.getMessage()).replaceAll("").strip();
         if (message.isEmpty()) {
             return withoutMessage(cause);
+        }
+        if (cause instanceof SocketException) {
+            return message; // the operating system's words, which people search for
         }
         // The JDK's message is either "HOST" or "HOST: the resolver's reason".
         return cause instanceof UnknownHostException && !message.contains(" ")

@@ -150,6 +150,29 @@ public final class TextFile {
                 .iterator();
     }
 
+    /**
+     * Returns the {@linkplain Line#value() value} of the only line that is not blank or a comment. Errors do not quote it,
+     * so it may be secret.
+     *
+     * @param noun what error messages call the value
+     */
+    public String onlyValue(String noun) throws BadTextFile {
+        Line only = null;
+        for (Line line : lines()) {
+            if (line.isBlankOrComment()) {
+                continue;
+            }
+            if (only != null) {
+                throw line.error("expected one " + noun + ", but line " + only.number() + " also has text");
+            }
+            only = line;
+        }
+        if (only == null) {
+            throw error("contains no " + noun);
+        }
+        return only.value();
+    }
+
     /** Returns the exception that rejects the file as a whole. */
     public BadTextFile error(String reason) {
         return new BadTextFile(name, reason);

@@ -76,7 +76,7 @@ final class NodeTls {
             return Optional.empty();
         }
         Path file = config.certificate().get();
-        List<X509Certificate> chain = Pem.certificates(file, REMEDY);
+        List<X509Certificate> chain = Pem.chain(file, REMEDY);
         return Optional.of(Pem.keyManagers(
                 Pem.privateKey(config.key().orElseThrow(), chain.get(0).getPublicKey(), file, REMEDY), chain));
     }

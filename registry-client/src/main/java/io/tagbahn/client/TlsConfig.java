@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param authorities PEM file of trusted CA certificates; if empty, the JVM's default trust store is used
  * @param certificate PEM file of the client certificate for mutual TLS; requires {@code key}
- * @param key PEM file of the certificate's unencrypted PKCS #8 private key
+ * @param key PEM file of the certificate's unencrypted private key
  */
 public record TlsConfig(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
 

@@ -4,9 +4,11 @@ package io.tagbahn.client;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -27,7 +29,7 @@ public final class TokenSource {
 
     private static final Logger log = LoggerFactory.getLogger(TokenSource.class);
 
-    private static final long FILE_BYTES_MAX = 64 * 1024;
+    private static final int FILE_BYTES_MAX = 64 * 1024;
 
     private final String described;
     private final Supplier<Optional<String>> tokens;
@@ -58,7 +60,7 @@ public final class TokenSource {
 
     /**
      * Returns a source that reads the token from a file and checks it for changes at most once a second. If a later
-     * read fails, the previous token stays in use.
+     * read fails, the previous token stays in use. The file may also contain blank lines and {@code #} comments.
      *
      * @throws UncheckedIOException if the file cannot be read now, or is larger than 64 KiB
      * @throws InvalidArgument if the file's content is not a well-formed token
@@ -111,16 +113,20 @@ public final class TokenSource {
                 this.modified = Files.getLastModifiedTime(file);
                 this.token = Optional.of(read());
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot read token file " + file + ": " + e, e);
+                throw new UncheckedIOException("cannot read token file " + file + ": " + Causes.reason(e), e);
             }
             this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
         }
 
         private String read() throws IOException {
-            if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new IOException("file is larger than " + FILE_BYTES_MAX + " bytes");
+            TextFile text = TextFile.read(file, FILE_BYTES_MAX);
+            try {
+                return checked(text.onlyValue("token"));
+            } catch (BadTextFile e) {
+                throw new InvalidArgument("token", Causes.describe(e));
+            } catch (InvalidArgument e) {
+                throw new InvalidArgument("token", file + ": " + e.reason());
             }
-            return checked(Files.readString(file, StandardCharsets.UTF_8).strip());
         }
 
         synchronized Optional<String> token() {
@@ -141,7 +147,7 @@ public final class TokenSource {
                     log.info("reloaded the token from {}", file);
                 }
             } catch (IOException | InvalidArgument e) {
-                log.debug("cannot read {}; keeping the previous token: {}", file, e.toString());
+                log.debug("cannot read {}; keeping the previous token: {}", file, Causes.reason(e));
             }
         }
     }

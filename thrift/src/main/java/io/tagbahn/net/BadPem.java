@@ -12,7 +12,7 @@ public final class BadPem extends Exception {
         super(file + ": " + why);
     }
 
-    BadPem(Path file, Throwable cause) {
-        super(file + ": " + cause, cause);
+    BadPem(Path file, int line, String why) {
+        super(file + ":" + line + ": " + why);
     }
 }

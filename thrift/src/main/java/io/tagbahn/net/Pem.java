@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -18,23 +19,29 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.x500.X500Principal;
 
-/** Loads PEM certificates and PKCS #8 private keys for TLS. */
+/** Loads certificates and private keys for TLS from PEM files. One file may contain both. */
 public final class Pem {
 
     private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final int CHAIN_CERTIFICATES_MAX = 32;
     private static final char[] NO_PASSWORD = {};
-    private static final String BEGIN = "-----BEGIN PRIVATE KEY-----";
-    private static final String END = "-----END PRIVATE KEY-----";
+
+    private static final String PKCS_8 = "PRIVATE KEY";
+    private static final Set<String> KEY_LABELS = Set.of(PKCS_8, "RSA PRIVATE KEY", "EC PRIVATE KEY");
+    private static final String NOT_PEM = "; convert a PKCS #12 file with 'openssl pkcs12 -nodes -in FILE'";
 
     private Pem() {}
 
@@ -45,60 +52,126 @@ public final class Pem {
      */
     public static byte[] bytes(Path file, String remedy) throws BadPem {
         try {
-            if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new BadPem(file, "is longer than " + FILE_BYTES_MAX + " bytes");
-            }
-            return Files.readAllBytes(file);
-        } catch (NoSuchFileException e) {
-            throw new BadPem(file, "no such file; " + remedy);
-        } catch (IOException e) {
-            throw new BadPem(file, e);
+            return TextFile.readBytes(file, FILE_BYTES_MAX);
+        } catch (BadTextFile e) {
+            throw new BadPem(
+                    file, e.getCause() instanceof NoSuchFileException ? "no such file; " + remedy : e.reason());
         }
     }
 
-    /** Reads all certificates in a file, which must contain at least one. */
+    /** Reads all certificates in a PEM or DER file, which must contain at least one. */
     public static List<X509Certificate> certificates(Path file, String remedy) throws BadPem {
+        byte[] content = bytes(file, remedy);
+        List<PemBlock> blocks = PemBlock.parse(file, content);
+        List<X509Certificate> certificates =
+                new ArrayList<>(blocks.isEmpty() ? decodeCertificates(content) : List.of());
+        for (PemBlock block : blocks) {
+            if (block.label().endsWith("CERTIFICATE") || block.label().startsWith("PKCS")) {
+                List<X509Certificate> found = decodeCertificates(block.decode());
+                if (found.isEmpty()) {
+                    throw block.error("contains an invalid certificate");
+                }
+                certificates.addAll(found);
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new BadPem(file, "contains no certificate" + contents(blocks));
+        }
+        return List.copyOf(certificates);
+    }
+
+    /** Returns an empty list if the encoding is invalid. */
+    private static List<X509Certificate> decodeCertificates(byte[] der) {
         try {
-            Collection<? extends Certificate> found = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(bytes(file, remedy)));
-            List<X509Certificate> certificates = found.stream()
-                    .filter(X509Certificate.class::isInstance)
+            return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der)).stream()
                     .map(X509Certificate.class::cast)
                     .toList();
-            if (certificates.isEmpty()) {
-                throw new BadPem(file, "contains no certificate");
-            }
-            return certificates;
         } catch (CertificateException e) {
-            throw new BadPem(file, "contains an invalid certificate");
+            return List.of();
         }
     }
 
-    /** Reads a private key and verifies that it matches the certificate's public key. */
-    public static PrivateKey privateKey(Path file, PublicKey certified, Path certificate, String remedy) throws BadPem {
-        String text = new String(bytes(file, remedy), StandardCharsets.US_ASCII);
-        int from = text.indexOf(BEGIN);
-        int to = text.indexOf(END);
-        if (from < 0 || to < from) {
-            String other = text.contains("PRIVATE KEY-----")
-                    ? "; convert other key formats with 'openssl pkcs8 -topk8 -nocrypt -in FILE'"
-                    : "";
-            throw new BadPem(file, "contains no private key in unencrypted PKCS #8 PEM format" + other);
+    private static String contents(List<PemBlock> blocks) {
+        return blocks.isEmpty()
+                ? " in PEM format" + NOT_PEM
+                : "; it begins with a block of type " + blocks.get(0).label();
+    }
+
+    /**
+     * Reads a certificate and its issuers, which may be in any order, and returns them leaf first.
+     *
+     * @throws BadPem also if the leaf is not valid at {@code now}
+     */
+    public static List<X509Certificate> validChain(Path file, Instant now, String remedy) throws BadPem {
+        List<X509Certificate> chain = chain(file, remedy);
+        Instant from = chain.get(0).getNotBefore().toInstant();
+        Instant until = chain.get(0).getNotAfter().toInstant();
+        if (now.isAfter(until)) {
+            throw new BadPem(file, "the certificate expired at " + until + "; replace it");
         }
-        byte[] encoded = {};
-        try {
-            encoded = Base64.getMimeDecoder().decode(text.substring(from + BEGIN.length(), to));
-            PrivateKey key =
-                    KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            if (!isPair(key, certified)) {
-                throw new BadPem(file, "is not the key of the certificate in " + certificate.getFileName());
-            }
-            return key;
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        if (now.isBefore(from)) {
+            throw new BadPem(file, "the certificate is not valid before " + from + "; check this machine's clock");
+        }
+        return chain;
+    }
+
+    /** Reads a certificate and its issuers, which may be in any order, and returns them leaf first. */
+    public static List<X509Certificate> chain(Path file, String remedy) throws BadPem {
+        List<X509Certificate> all =
+                certificates(file, remedy).stream().distinct().toList();
+        if (all.size() > CHAIN_CERTIFICATES_MAX) {
             throw new BadPem(
-                    file, "contains no private key that matches the certificate in " + certificate.getFileName());
+                    file, "a chain has at most " + CHAIN_CERTIFICATES_MAX + " certificates, got " + all.size());
+        }
+        for (X509Certificate leaf : all) {
+            List<X509Certificate> chain = new ArrayList<>();
+            for (Optional<X509Certificate> next = Optional.of(leaf); next.isPresent(); ) {
+                chain.add(next.get());
+                X500Principal issuer = next.get().getIssuerX500Principal();
+                next = all.stream()
+                        .filter(each -> each.getSubjectX500Principal().equals(issuer) && !chain.contains(each))
+                        .findFirst();
+            }
+            if (chain.size() == all.size()) {
+                return chain;
+            }
+        }
+        throw new BadPem(file, "the certificates do not form one chain; keep only one certificate and its issuers");
+    }
+
+    /** Reads the unencrypted private key, in PKCS #8, PKCS #1 or SEC 1, that matches the certificate's public key. */
+    public static PrivateKey privateKey(Path file, PublicKey certified, Path certificate, String remedy) throws BadPem {
+        List<PemBlock> blocks = PemBlock.parse(file, bytes(file, remedy));
+        BadPem problem = new BadPem(file, "contains no private key" + contents(blocks));
+        for (PemBlock block : blocks) {
+            if (block.isEncrypted()) {
+                problem = block.error("the private key is encrypted; decrypt it with 'openssl pkey -in FILE -out NEW'");
+            } else if (KEY_LABELS.contains(block.label())) {
+                Optional<PrivateKey> key = matchingKey(block, certified);
+                if (key.isPresent()) {
+                    return key.get();
+                }
+                problem = block.error("is not the key of the certificate in " + certificate.getFileName());
+            } else if (block.label().endsWith(PKCS_8)) {
+                problem = block.error("cannot use a key of type " + block.label() + "; use PKCS #8, PKCS #1 or SEC 1");
+            }
+        }
+        throw problem;
+    }
+
+    private static Optional<PrivateKey> matchingKey(PemBlock block, PublicKey certified) throws BadPem {
+        byte[] der = block.decode();
+        byte[] pkcs8 = block.label().equals(PKCS_8) ? der : Pkcs8.wrap(der, certified);
+        try {
+            PrivateKey key =
+                    KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            return isPair(key, certified) ? Optional.of(key) : Optional.empty();
+        } catch (GeneralSecurityException | RuntimeException e) {
+            // Providers also throw unchecked exceptions for malformed keys.
+            return Optional.empty();
         } finally {
-            Arrays.fill(encoded, (byte) 0);
+            Arrays.fill(der, (byte) 0);
+            Arrays.fill(pkcs8, (byte) 0);
         }
     }
 
@@ -109,7 +182,7 @@ public final class Pem {
             case "RSA" -> "SHA256withRSA";
             default -> certified.getAlgorithm();
         };
-        byte[] text = BEGIN.getBytes(StandardCharsets.US_ASCII);
+        byte[] text = PKCS_8.getBytes(StandardCharsets.US_ASCII);
         Signature signature = Signature.getInstance(algorithm);
         signature.initSign(key);
         signature.update(text);

@@ -172,7 +172,7 @@ final class BenchThesisCommand implements Callable<Integer> {
         within("--samples", samples == null ? List.of() : List.of(samples), ThesisPlan.RUNS_MAX);
         List<Tag> tags = tagsFile == null
                 ? ThesisBench.triples()
-                : TagsFile.read("--tags", tagsFile, environment.in(), termOptions.terms());
+                : TagsFile.read(tagsFile, environment.in(), termOptions.terms());
         if (tags.isEmpty() || tags.size() > ThesisPlan.TAGS_MAX) {
             throw new UsageError(
                     "--tags must contain between 1 and " + ThesisPlan.TAGS_MAX + " tags, got " + tags.size());

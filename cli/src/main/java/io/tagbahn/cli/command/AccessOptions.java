@@ -55,7 +55,7 @@ public final class AccessOptions {
             description = "Present this PEM client certificate. Requires --tls-key.")
     private @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Use this PKCS #8 PEM key for --tls-cert.")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Use this unencrypted PEM key for --tls-cert.")
     private @Nullable Path key;
 
     /** Applies these options and their environment variables to a client configuration. */

@@ -7,12 +7,13 @@ import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.config.Settings;
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.NoSuchFileException;
+import io.tagbahn.server.node.config.SettingsFile;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Causes;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,37 +31,36 @@ final class NodeConfigLoader {
      */
     static NodeConfig read(
             @Nullable Path file, List<String> set, Map<String, String> options, Environment environment) {
-        Map<String, String> all = new HashMap<>();
-        if (file != null) {
-            all.putAll(fromFile(file));
-        }
+        Map<String, String> overrides = new HashMap<>();
         for (String setting : set) {
             int equals = setting.indexOf('=');
             if (equals < 1) {
                 throw new UsageError("--set expects KEY=VALUE, got '" + setting + "'");
             }
-            all.put(
-                    setting.substring(0, equals).strip(),
+            overrides.put(
+                    setting.substring(0, equals).strip().toLowerCase(Locale.ROOT),
                     setting.substring(equals + 1).strip());
         }
-        all.putAll(options);
-        all.values().removeIf(String::isEmpty); // an empty value selects the default
+        overrides.putAll(options);
+        try {
+            return file == null
+                    ? parse(overrides, environment)
+                    : SettingsFile.read(file).parse(overrides, all -> parse(all, environment));
+        } catch (BadTextFile e) {
+            throw new UsageError(Causes.describe(e));
+        }
+    }
+
+    private static NodeConfig parse(Map<String, String> given, Environment environment) {
+        Map<String, String> all = new HashMap<>(given);
+        // An empty value selects the default. An unknown key stays, to be refused.
+        all.entrySet()
+                .removeIf(entry -> entry.getValue().isEmpty()
+                        && Settings.find(entry.getKey()).isPresent());
         NodeConfig config = NodeConfig.parse(all);
         return all.containsKey(NodeSettings.DATA_DIR.key())
                 ? config
                 : config.withDataDirectory(dataDirectory(config, environment));
-    }
-
-    private static Map<String, String> fromFile(Path file) {
-        try {
-            return Settings.readFile(file);
-        } catch (NoSuchFileException e) {
-            throw new UsageError("--config: no such file: " + file);
-        } catch (CharacterCodingException e) {
-            throw new UsageError("--config " + file + " is not valid UTF-8");
-        } catch (IOException e) {
-            throw new UsageError("cannot read --config " + file + ": " + e.getMessage());
-        }
     }
 
     /**

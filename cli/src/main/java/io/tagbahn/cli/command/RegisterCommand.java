@@ -193,7 +193,7 @@ public final class RegisterCommand implements Callable<Integer> {
         Set<Tag> all = new LinkedHashSet<>();
         tags.forEach(text -> all.add(TagArgument.parse(text, terms)));
         if (tagsFile != null) {
-            all.addAll(TagsFile.read("--tags-file", tagsFile, environment.in(), terms));
+            all.addAll(TagsFile.read(tagsFile, environment.in(), terms));
         }
         return List.copyOf(all);
     }

@@ -3,113 +3,83 @@ package io.tagbahn.cli.terms;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Line;
+import io.tagbahn.text.TextFile;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * Reads a UTF-8 file with one tag per line, or N-Triples. Skips blank lines and lines that start with {@code #}. Errors
- * include the line number.
- */
+/** Reads a file with one tag per line, or N-Triples. It may have comments and Turtle's prefix declarations. */
 public final class TagsFile {
 
     /** Far more than one instance can register. */
     static final int TAGS_MAX = 1_000_000;
 
-    /** Leaves room for a tag, its escapes and a comment. */
-    static final int LINE_BYTES_MAX = 1 << 20;
-
+    private static final int BYTES_MAX = 128 << 20;
+    private static final int PREFIXES_MAX = 256;
     private static final String STANDARD_INPUT = "-";
+
+    private static final Pattern DIRECTIVE = Pattern.compile("(?i)@(prefix|base)\\b|(prefix\\s++\\S*+|base)\\s*+<");
+    private static final Pattern PREFIX = Pattern.compile("(?i)@?prefix\\s++([^\\s:]*+):\\s*+<([^<>\\s]*+)>\\s*+\\.?");
 
     private TagsFile() {}
 
     /**
      * Reads the tags of a file.
      *
-     * @param option the option that named the file, for error messages
      * @param name the file name, or {@code -} for standard input
      * @return the distinct tags in file order
      * @throws InvalidArgument with the file name and line number
      */
-    public static List<Tag> read(String option, String name, InputStream standardInput, TermExpander terms) {
-        boolean standard = name.equals(STANDARD_INPUT);
-        String displayName = standard ? "standard input" : name;
-        try (InputStream file = standard ? standardInput : Files.newInputStream(Path.of(name))) {
-            return readAll(displayName, new BufferedInputStream(file), terms);
-        } catch (NoSuchFileException e) {
-            throw new InvalidArgument(option, "no such file: " + name);
-        } catch (IOException e) {
-            throw new InvalidArgument(option, "cannot read " + name + ": " + e.getMessage());
+    public static List<Tag> read(String name, InputStream standardInput, TermExpander terms) {
+        try {
+            return tags(
+                    name.equals(STANDARD_INPUT)
+                            ? TextFile.read("standard input", standardInput, BYTES_MAX)
+                            : TextFile.read(Path.of(name), BYTES_MAX),
+                    terms);
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(e.location(), e.reason());
         }
     }
 
-    private static List<Tag> readAll(String displayName, InputStream in, TermExpander terms) throws IOException {
+    private static List<Tag> tags(TextFile file, TermExpander declared) throws BadTextFile {
         Set<Tag> tags = new LinkedHashSet<>();
-        ByteArrayOutputStream line = new ByteArrayOutputStream(256);
-        int number = 0;
-        boolean more = true;
-        while (more) {
-            number++;
-            String location = displayName + ":" + number;
-            more = readLine(in, line, location);
-            String text = decoded(line, location);
-            if (number == 1 && text.startsWith("\uFEFF")) {
-                text = text.substring(1);
+        TermExpander terms = declared;
+        for (Line line : file.lines()) {
+            if (line.isBlankOrComment()) {
+                continue;
             }
-            text = text.strip();
-            if (!text.isEmpty() && !text.startsWith("#")) {
-                tags.add(tag(text, terms, location));
-                if (tags.size() > TAGS_MAX) {
-                    throw new InvalidArgument(location, "more than " + TAGS_MAX + " tags");
-                }
+            if (DIRECTIVE.matcher(Line.strip(line.text())).lookingAt()) {
+                terms = withPrefix(terms, line);
+                continue;
+            }
+            try {
+                tags.add(Tag.parse(terms.tag(line.value())));
+            } catch (InvalidArgument e) {
+                throw line.error(e.reason());
+            }
+            if (tags.size() > TAGS_MAX) {
+                throw line.error("more than " + TAGS_MAX + " tags");
             }
         }
-        return new ArrayList<>(tags);
+        return List.copyOf(tags);
     }
 
-    private static Tag tag(String text, TermExpander terms, String location) {
-        try {
-            return Tag.parse(terms.tag(text));
-        } catch (InvalidArgument e) {
-            throw e.at(location);
+    private static TermExpander withPrefix(TermExpander terms, Line line) throws BadTextFile {
+        Matcher prefix = PREFIX.matcher(line.content());
+        if (!prefix.matches() || !IriReference.isAbsolute(prefix.group(2))) {
+            throw line.error("expected a declaration such as '@prefix shop: <https://shop.example/ns#> .';"
+                    + " for a base IRI, pass --base");
         }
-    }
-
-    /** Reads one line. Returns false at the end of the file. */
-    private static boolean readLine(InputStream in, ByteArrayOutputStream line, String location) throws IOException {
-        line.reset();
-        while (true) {
-            int c = in.read();
-            if (c < 0 || c == '\n') {
-                return c >= 0;
-            }
-            if (line.size() == LINE_BYTES_MAX) {
-                throw new InvalidArgument(location, "longer than " + LINE_BYTES_MAX + " bytes");
-            }
-            line.write(c);
+        if (terms.prefixCount() >= PREFIXES_MAX) {
+            throw line.error("more than " + PREFIXES_MAX + " prefixes");
         }
-    }
-
-    /** Decodes strictly, so that a replacement character is never registered by accident. */
-    private static String decoded(ByteArrayOutputStream line, String location) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(line.toByteArray()))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new InvalidArgument(location, "not valid UTF-8");
-        }
+        return terms.withPrefix(prefix.group(1), prefix.group(2));
     }
 }

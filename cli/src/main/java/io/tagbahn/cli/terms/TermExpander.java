@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Expands prefixed names and relative IRIs.
@@ -23,6 +24,10 @@ public final class TermExpander {
             "xsd", "http://www.w3.org/2001/XMLSchema#",
             "skos", "http://www.w3.org/2004/02/skos/core#");
 
+    /** The start of a statement whose subject is a prefixed name, such as {@code s:Book a s:Work}. */
+    private static final Pattern PREFIXED_STATEMENT = Pattern.compile(
+            "\\p{L}[\\p{L}\\p{N}._-]*+:(?!//)\\S++\\s++(a|<\\S++|[^\\s:]*+:\\S++)\\s++([<\"]|[^\\s:]*+:\\S|\\S++(\\s++\\.)?$)");
+
     private final Map<String, String> prefixes = new TreeMap<>(WELL_KNOWN);
     private final Optional<String> base;
 
@@ -31,16 +36,29 @@ public final class TermExpander {
         this.base = base;
     }
 
+    TermExpander withPrefix(String prefix, String namespace) {
+        TermExpander extended = new TermExpander(prefixes, base);
+        extended.prefixes.put(prefix, namespace);
+        return extended;
+    }
+
+    int prefixCount() {
+        return prefixes.size();
+    }
+
     /**
-     * Expands a tag. Text that starts with {@code <} or a declared prefix is read as RDF terms. Anything else, such as
-     * {@code urn:x} or {@code orders:v1}, is returned unchanged.
+     * Expands a tag. Text that starts with {@code <} or a declared prefix, or has the shape of a statement, is read as RDF
+     * terms. Anything else, such as {@code urn:x} or {@code orders:v1}, is returned unchanged.
      *
      * @throws InvalidArgument with field {@code tag}
      */
     String tag(String text) {
         String trimmed = text.strip();
         boolean bracketed = trimmed.startsWith("<");
-        if (!bracketed && !trimmed.startsWith(":") && !hasDeclaredPrefix(trimmed)) {
+        if (!bracketed
+                && !trimmed.startsWith(":")
+                && !hasDeclaredPrefix(trimmed)
+                && !PREFIXED_STATEMENT.matcher(trimmed).lookingAt()) {
             return text;
         }
         List<String> terms = new TermScanner("tag", trimmed).all();

@@ -11,6 +11,16 @@ public final class InvalidConfig extends IllegalArgumentException {
         this.key = key;
     }
 
+    private InvalidConfig(String location, InvalidConfig error) {
+        super(location + ": " + error.getMessage());
+        this.key = error.key;
+    }
+
+    /** Returns the same error with the place where the setting was written, such as {@code tagbahn.conf:3}. */
+    public InvalidConfig at(String location) {
+        return new InvalidConfig(location, this);
+    }
+
     /** Returns the key of the rejected setting. */
     public String key() {
         return key;

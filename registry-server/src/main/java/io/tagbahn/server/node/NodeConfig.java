@@ -15,6 +15,7 @@ import io.tagbahn.server.node.config.LeaseSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.config.OntologySettings;
 import io.tagbahn.server.node.config.Settings;
+import io.tagbahn.server.node.config.SettingsFile;
 import io.tagbahn.server.node.config.SparqlSettings;
 import io.tagbahn.server.node.config.TracingSettings;
 import io.tagbahn.server.node.config.WatchSettings;
@@ -22,10 +23,11 @@ import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.trace.TraceTerms;
 import io.tagbahn.server.watch.WatchTerms;
+import io.tagbahn.text.BadTextFile;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -122,16 +124,20 @@ public record NodeConfig(
     }
 
     /**
-     * Reads settings from a UTF-8 file of {@code key=value} lines, in the format of {@link java.util.Properties}.
+     * Reads settings from a file of {@code key=value} lines: the format of {@link java.util.Properties}, plus
+     * trailing comments and quotes.
      *
      * @param given values that override those in the file
      * @throws InvalidConfig if a key is unknown or a value is invalid
-     * @throws IOException if the file cannot be read
+     * @throws IOException if the file cannot be read, or a line is malformed
      */
     public static NodeConfig load(Path file, Map<String, String> given) throws IOException {
-        Map<String, String> all = new HashMap<>(Settings.readFile(file));
-        all.putAll(given);
-        return parse(all);
+        try {
+            return SettingsFile.read(file).parse(given, NodeConfig::parse);
+        } catch (BadTextFile e) {
+            // Callers may catch NoSuchFileException.
+            throw e.getCause() instanceof FileSystemException cause ? cause : e;
+        }
     }
 
     /** Returns a copy with another data directory. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
-import io.tagbahn.net.BadPem;
+import io.tagbahn.text.Causes;
 import java.nio.file.Path;
 
 /**
@@ -17,10 +17,11 @@ public final class BadKeys extends Exception {
     }
 
     BadKeys(Path file, Throwable cause) {
-        super(file + ": " + cause, cause);
+        super(file + ": " + Causes.reason(cause), cause);
     }
 
-    BadKeys(BadPem cause) {
+    /** @param cause its message names the file */
+    BadKeys(Exception cause) {
         super(cause.getMessage(), cause);
     }
 }

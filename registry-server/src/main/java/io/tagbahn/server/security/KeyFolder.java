@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,6 +61,7 @@ public final class KeyFolder {
     private static final String NEXT = "next";
     private static final String NODE = "node";
     private static final int PACKET_KEY_BYTES = 32;
+    private static final int TEXT_BYTES_MAX = 4096;
 
     private final Path folder;
     private final RandomGenerator random;
@@ -193,7 +196,7 @@ public final class KeyFolder {
                         fresh, authority(STORE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException(authority(STORE) + ": " + e, e);
+            throw new IOException(authority(STORE) + ": " + Causes.reason(e), e);
         }
         // The caller saves the step afterwards, so an interrupted run still finds the next key and repeats this.
         return Step.AT_REST;
@@ -232,7 +235,7 @@ public final class KeyFolder {
             put(target.resolve(NodeKeys.PRIVATE_KEY), pem("PRIVATE KEY", key.getEncoded()));
             put(target.resolve(NodeKeys.CERTIFICATE), pem("CERTIFICATE", encoded(store.getCertificate(NODE))));
         } catch (GeneralSecurityException e) {
-            throw new IOException(copy + ": " + e, e);
+            throw new IOException(copy + ": " + Causes.reason(e), e);
         } finally {
             Files.deleteIfExists(copy);
         }
@@ -250,7 +253,7 @@ public final class KeyFolder {
             }
             return found;
         } catch (GeneralSecurityException e) {
-            throw new IOException(authority(STORE) + ": " + e, e);
+            throw new IOException(authority(STORE) + ": " + Causes.reason(e), e);
         }
     }
 
@@ -303,7 +306,7 @@ public final class KeyFolder {
     }
 
     private static String text(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.UTF_8).strip();
+        return TextFile.read(file, TEXT_BYTES_MAX).text().strip();
     }
 
     /** Writes a file atomically, so that a node never reads a partial one, and readable only by its owner. */

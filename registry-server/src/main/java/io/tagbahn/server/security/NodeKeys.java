@@ -3,14 +3,16 @@ package io.tagbahn.server.security;
 
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Line;
+import io.tagbahn.text.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -61,7 +63,7 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
 
     private static NodeKeys readAll(Path directory, String cluster, String node) throws BadKeys, BadPem {
         Path file = directory.resolve(CERTIFICATE);
-        List<X509Certificate> chain = Pem.certificates(file, REMEDY);
+        List<X509Certificate> chain = Pem.validChain(file, Instant.now(), REMEDY);
         X509Certificate own = chain.get(0);
         CertifiedName name = CertifiedName.in(own)
                 .orElseThrow(() -> new BadKeys(
@@ -71,11 +73,6 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
         }
         if (!name.matches(node)) {
             throw new BadKeys(file, "is for node " + name.node().orElse("") + ", but this node is " + node);
-        }
-        try {
-            own.checkValidity();
-        } catch (CertificateException e) {
-            throw new BadKeys(file, e);
         }
         PrivateKey key = Pem.privateKey(directory.resolve(PRIVATE_KEY), own.getPublicKey(), file, REMEDY);
         return new NodeKeys(
@@ -87,13 +84,15 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
 
     private static List<SecretKey> packetKeys(Path file) throws BadKeys, BadPem {
         List<SecretKey> keys = new ArrayList<>();
-        for (String line : new String(Pem.bytes(file, REMEDY), StandardCharsets.UTF_8)
-                .lines()
-                .toList()) {
-            String text = line.strip();
-            if (!text.isEmpty() && !text.startsWith("#")) {
-                keys.add(packetKey(file, text));
+        try {
+            for (Line line :
+                    TextFile.decode(file.toString(), Pem.bytes(file, REMEDY)).lines()) {
+                if (!line.isBlankOrComment()) {
+                    keys.add(packetKey(line));
+                }
             }
+        } catch (BadTextFile e) {
+            throw new BadKeys(e);
         }
         if (keys.isEmpty() || keys.size() > PACKET_KEYS_MAX) {
             throw new BadKeys(
@@ -103,15 +102,15 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
     }
 
     /** Parses one key. The text is secret and must not appear in messages. */
-    private static SecretKey packetKey(Path file, String text) throws BadKeys {
+    private static SecretKey packetKey(Line line) throws BadTextFile {
         byte[] key;
         try {
-            key = Base64.getDecoder().decode(text);
+            key = Base64.getDecoder().decode(line.value());
         } catch (IllegalArgumentException e) {
-            throw new BadKeys(file, "a line is not valid Base64");
+            throw line.error("the key is not valid Base64");
         }
         if (key.length != PACKET_KEY_BYTES) {
-            throw new BadKeys(file, "a key must be " + PACKET_KEY_BYTES + " bytes, got " + key.length);
+            throw line.error("a key must be " + PACKET_KEY_BYTES + " bytes, got " + key.length);
         }
         return new SecretKeySpec(key, "AES");
     }

@@ -10,12 +10,10 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Date;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -78,12 +76,7 @@ public final class ReloadingTls implements TlsProvider {
 
     private Loaded readAll() throws BadKeys, BadPem {
         Path file = files.certificate();
-        List<X509Certificate> chain = Pem.certificates(file, REMEDY);
-        try {
-            chain.get(0).checkValidity(Date.from(clock.instant()));
-        } catch (CertificateException e) {
-            throw new BadKeys(file, e);
-        }
+        List<X509Certificate> chain = Pem.validChain(file, clock.instant(), REMEDY);
         PrivateKey key = Pem.privateKey(files.key(), chain.get(0).getPublicKey(), file, REMEDY);
         try {
             TrustManager[] trust = files.clientAuthorities().isPresent()

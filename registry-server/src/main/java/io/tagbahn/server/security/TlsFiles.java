@@ -10,7 +10,7 @@ import java.util.Optional;
  * The TLS files for a node's client-facing ports.
  *
  * @param certificate the PEM certificate chain, leaf first
- * @param key the unencrypted PKCS #8 private key, as PEM
+ * @param key the unencrypted private key, as PEM
  * @param clientAuthorities CAs for client certificates; if present, clients must present a certificate (mutual TLS)
  */
 public record TlsFiles(Path certificate, Path key, Optional<Path> clientAuthorities) {

@@ -34,7 +34,7 @@ public final class AccessSettings {
             "tls.cert", "PEM certificate chain. Enables TLS for Thrift and HTTP. Reloaded on change.");
 
     public static final Setting<Optional<Path>> TLS_KEY =
-            Setting.optionalPath("tls.key", "Unencrypted PKCS #8 PEM key for `tls.cert`.");
+            Setting.optionalPath("tls.key", "Unencrypted PEM key for `tls.cert`; may be the same file.");
 
     public static final Setting<Optional<Path>> TLS_CLIENT_CA = Setting.optionalPath(
             "tls.client-ca", "PEM CA certificates. Clients must then present a certificate as well as their token.");

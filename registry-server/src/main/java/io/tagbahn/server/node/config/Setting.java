@@ -3,6 +3,7 @@ package io.tagbahn.server.node.config;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.node.InvalidConfig;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,6 +168,9 @@ public final class Setting<T> {
     private static Path parsePath(String text) {
         if (text.isEmpty()) {
             throw invalidValue("must not be empty");
+        }
+        if (text.startsWith("~/") && !Files.exists(Path.of("~"))) {
+            throw invalidValue("only a shell expands ~; write the full path");
         }
         try {
             return Path.of(text);

@@ -2,14 +2,9 @@
 package io.tagbahn.server.node.config;
 
 import io.tagbahn.server.node.InvalidConfig;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +36,9 @@ public final class Settings {
             .flatMap(List::stream)
             .toList();
 
+    private static final Map<String, Setting<?>> BY_KEY =
+            ALL.stream().collect(Collectors.toUnmodifiableMap(Setting::key, setting -> setting));
+
     private final Map<String, String> values;
 
     /**
@@ -52,11 +50,10 @@ public final class Settings {
      */
     public Settings(Map<String, String> values) {
         this.values = new TreeMap<>(values);
-        List<String> keys = ALL.stream().map(Setting::key).toList();
         this.values.forEach((key, value) -> {
-            if (!keys.contains(key)) {
-                throw new InvalidConfig(
-                        key, value, "no such key; did you mean " + EditDistance.nearest(key, keys) + "?");
+            if (find(key).isEmpty()) {
+                List<String> keys = ALL.stream().map(Setting::key).toList();
+                throw new InvalidConfig(key, value, "no such key; " + KeySuggestion.advice(key, keys));
             }
         });
         for (Setting<?> setting : ALL) {
@@ -66,19 +63,9 @@ public final class Settings {
         }
     }
 
-    /** Reads a UTF-8 file in the format of {@link Properties}, with or without a byte order mark. */
-    public static Map<String, String> readFile(Path file) throws IOException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            reader.mark(1);
-            if (reader.read() != '\uFEFF') {
-                reader.reset();
-            }
-            properties.load(reader);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(file + ": " + e.getMessage(), e);
-        }
-        return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, properties::getProperty));
+    /** Returns the setting with this key, if there is one. */
+    public static Optional<Setting<?>> find(String key) {
+        return Optional.ofNullable(BY_KEY.get(key));
     }
 
     /** Returns the parsed value, or the default. */
