@@ -11,12 +11,8 @@
 
 x-service: &service
   image: tagbahn
-  build:
-    context: .
-    args:
-      BUILD_IMAGE: ${BUILD_IMAGE:-eclipse-temurin:17-jdk}
-      BASE_IMAGE: ${BASE_IMAGE:-debian:bookworm-slim}
-      TAGBAHN_MAVEN_ARGS: ${TAGBAHN_MAVEN_ARGS:-}
+  # node-1 builds the image, and the other services use it.
+  pull_policy: never
   networks: [registry]
   restart: unless-stopped
   read_only: true
@@ -40,6 +36,12 @@ x-node: &node
 services:
   node-1:
     <<: *node
+    build:
+      context: .
+      args:
+        BUILD_IMAGE: ${BUILD_IMAGE:-eclipse-temurin:17-jdk}
+        BASE_IMAGE: ${BASE_IMAGE:-debian:bookworm-slim}
+        TAGBAHN_MAVEN_ARGS: ${TAGBAHN_MAVEN_ARGS:-}
     hostname: node-1
     command:
       - serve

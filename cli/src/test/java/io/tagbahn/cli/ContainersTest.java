@@ -85,6 +85,15 @@ final class ContainersTest {
         });
     }
 
+    // Parallel builds of one tag race, and a pull would fetch a stranger's image of that name.
+    @Test
+    void oneServiceBuildsTheImageAndNonePullsIt() {
+        assertThat(ContainerFiles.services().values())
+                .allMatch(service -> service.text("pull_policy").equals("never"))
+                .filteredOn(service -> service.keys().containsKey("build"))
+                .hasSize(1);
+    }
+
     @ParameterizedTest
     @MethodSource("commands")
     void everyCommandParses(List<String> command) {

@@ -3,10 +3,12 @@ package io.tagbahn.cli.command;
 
 import io.tagbahn.bench.chaos.NodeOrder;
 import io.tagbahn.bench.chaos.StartedNode;
+import io.tagbahn.bench.harness.JvmDefaults;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.text.Causes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,7 +68,7 @@ public final class NodeProcess {
             Map<String, String> variables = builder.environment();
             variables.put(
                     JVM_OPTS,
-                    String.join(" ", order.jvm()) + " "
+                    String.join(" ", JvmDefaults.notSetIn(variables, order.jvm())) + " "
                             + environment.variable(JVM_OPTS).orElse(""));
             Process process = builder.start();
             process.getOutputStream().close();
@@ -74,7 +76,7 @@ public final class NodeProcess {
             Threads.daemon("output-of-" + id, node::read).start();
             return node;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start node " + id + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot start node " + id + ": " + Causes.describe(e), e);
         }
     }
 
