@@ -121,6 +121,8 @@ public final class Causes {
 
     /** Turns "Permission denied" into "permission denied", but leaves "TLS handshake failed". */
     private static String uncapitalize(String text) {
-        return text.matches("(?s)[A-Z][a-z]+[ /].*") ? Character.toLowerCase(text.charAt(0)) + text.substring(1) : text;
+        return text.matches("(?s)[A-Z][a-z]+[ /-].*")
+                ? Character.toLowerCase(text.charAt(0)) + text.substring(1)
+                : text;
     }
 }

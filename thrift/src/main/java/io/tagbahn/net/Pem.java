@@ -147,11 +147,17 @@ public final class Pem {
             if (block.isEncrypted()) {
                 problem = block.error("the private key is encrypted; decrypt it with 'openssl pkey -in FILE -out NEW'");
             } else if (KEY_LABELS.contains(block.label())) {
-                Optional<PrivateKey> key = matchingKey(block, certified);
-                if (key.isPresent()) {
-                    return key.get();
+                try {
+                    PrivateKey key = decodeKey(block, certified);
+                    if (isPair(key, certified)) {
+                        return key;
+                    }
+                    problem = block.error("is not the key of the certificate in " + certificate.getFileName());
+                } catch (GeneralSecurityException | RuntimeException e) {
+                    // Providers also throw unchecked exceptions for malformed keys.
+                    problem = block.error(
+                            "contains no private key that matches the certificate in " + certificate.getFileName());
                 }
-                problem = block.error("is not the key of the certificate in " + certificate.getFileName());
             } else if (block.label().endsWith(PKCS_8)) {
                 problem = block.error("cannot use a key of type " + block.label() + "; use PKCS #8, PKCS #1 or SEC 1");
             }
@@ -159,16 +165,11 @@ public final class Pem {
         throw problem;
     }
 
-    private static Optional<PrivateKey> matchingKey(PemBlock block, PublicKey certified) throws BadPem {
+    private static PrivateKey decodeKey(PemBlock block, PublicKey certified) throws BadPem, GeneralSecurityException {
         byte[] der = block.decode();
         byte[] pkcs8 = block.label().equals(PKCS_8) ? der : Pkcs8.wrap(der, certified);
         try {
-            PrivateKey key =
-                    KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-            return isPair(key, certified) ? Optional.of(key) : Optional.empty();
-        } catch (GeneralSecurityException | RuntimeException e) {
-            // Providers also throw unchecked exceptions for malformed keys.
-            return Optional.empty();
+            return KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } finally {
             Arrays.fill(der, (byte) 0);
             Arrays.fill(pkcs8, (byte) 0);

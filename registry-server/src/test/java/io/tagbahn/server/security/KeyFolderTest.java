@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -131,7 +132,8 @@ final class KeyFolderTest {
                 .isInstanceOf(BadKeys.class)
                 .hasMessageContaining("not valid Base64")
                 .hasMessageNotContaining(key.strip());
-        Files.writeString(file, key);
+        Files.writeString(file, "# gossip\r\n" + key.strip() + "  # in use\r\n", StandardCharsets.UTF_16);
+        assertThat(read().packets()).hasSize(1);
         Path other = opened().of("b");
         Files.writeString(mine.resolve("node.key"), Files.readString(other.resolve("node.key")));
         assertRefused(mine, "books", "a", "not the key of the certificate");
