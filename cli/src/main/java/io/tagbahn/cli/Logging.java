@@ -2,12 +2,18 @@
 package io.tagbahn.cli;
 
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.TerminalText;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -29,7 +35,7 @@ final class Logging {
 
         /** @throws UsageError if the text names no format */
         static Format of(String text) {
-            return switch (text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
                 case "text" -> TEXT;
                 case "json" -> JSON;
                 default -> throw new UsageError("TAGBAHN_LOG_FORMAT must be one of text, json, got '" + text + "'");
@@ -89,12 +95,16 @@ final class Logging {
                     .append(' ')
                     .append(entry.getLoggerName())
                     .append(' ')
-                    .append(formatMessage(entry))
-                    .append('\n');
-            if (entry.getThrown() != null) {
-                StringWriter trace = new StringWriter();
-                entry.getThrown().printStackTrace(new PrintWriter(trace));
-                line.append(trace);
+                    .append(TerminalText.line(formatMessage(entry)));
+            Throwable thrown = entry.getThrown();
+            if (thrown == null) {
+                line.append('\n');
+            } else if (needsStackTrace(thrown)) {
+                line.append('\n').append(TerminalText.lines(stackTrace(thrown)));
+            } else {
+                line.append(": ")
+                        .append(TerminalText.line(Causes.describe(thrown)))
+                        .append('\n');
             }
             return line.toString();
         }
@@ -114,13 +124,24 @@ final class Logging {
             line.addProperty("logger", entry.getLoggerName());
             line.addProperty("thread", Thread.currentThread().getName());
             line.addProperty("message", formatMessage(entry));
-            if (entry.getThrown() != null) {
-                StringWriter trace = new StringWriter();
-                entry.getThrown().printStackTrace(new PrintWriter(trace));
-                line.addProperty("error", trace.toString());
+            Throwable thrown = entry.getThrown();
+            if (thrown != null) {
+                line.addProperty("error", needsStackTrace(thrown) ? stackTrace(thrown) : Causes.describe(thrown));
             }
-            return line + "\n";
+            return TerminalText.line(line.toString()) + "\n";
         }
+    }
+
+    /** A full disk or a lost connection is not a bug, so its stack trace appears only in debug logs. */
+    private static boolean needsStackTrace(Throwable thrown) {
+        Throwable cause = Futures.cause(thrown);
+        return ROOT.isLoggable(Level.FINE) || !(cause instanceof IOException || cause instanceof UncheckedIOException);
+    }
+
+    static String stackTrace(Throwable thrown) {
+        StringWriter trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace));
+        return trace.toString();
     }
 
     /** Returns the SLF4J name of a level, since the code logs through SLF4J. */

@@ -7,6 +7,7 @@ import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.StopSignal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
@@ -28,7 +29,7 @@ public final class Main {
     public static void main(String[] args) {
         System.setProperty("java.util.logging.manager", ShutdownSafeLogging.class.getName());
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-        Output out = new Output(new FileOutputStream(FileDescriptor.out));
+        Output out = new Output(new FileOutputStream(FileDescriptor.out), Main::isOutputTerminal);
         StopSignal stop = new StopSignal();
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
@@ -39,6 +40,22 @@ public final class Main {
         ended.countDown();
         // After a signal this blocks, and the shutdown hook halts with the command's exit code.
         System.exit(exitCode.get());
+    }
+
+    /** Asks the shell, because {@link System#console()} also depends on standard input and on the JDK's version. */
+    private static boolean isOutputTerminal() {
+        try {
+            return new ProcessBuilder("/bin/sh", "-c", "test -t 1")
+                            .inheritIO()
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** Keeps logging alive during shutdown. The JDK's manager closes all handlers in its own shutdown hook. */

@@ -26,11 +26,14 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Failure;
 import io.tagbahn.cli.console.OutputFailure;
+import io.tagbahn.cli.console.TerminalText;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.HostPort;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -45,7 +48,6 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** One invocation of {@code tagbahn}: parses the arguments, runs a subcommand and reports errors. */
 final class Tagbahn {
@@ -70,10 +72,11 @@ final class Tagbahn {
         int exitCode;
         try {
             checkEncoding(args);
-            exitCode = commandLineFor(args)
+            String[] words = withHelpAsOption(args);
+            exitCode = commandLineFor(words)
                     .setEndOfOptionsDelimiter(Arrays.asList(args).contains("--") ? "--" : NO_DELIMITER)
-                    .execute(args);
-        } catch (UsageError e) {
+                    .execute(words);
+        } catch (UsageError | OutOfMemoryError e) {
             exitCode = report(e, false);
         }
         try {
@@ -83,6 +86,24 @@ final class Tagbahn {
         }
         environment.err().flush();
         return exitCode;
+    }
+
+    /** Rewrites {@code help token create} and {@code token help create} as {@code token create --help}. */
+    private String[] withHelpAsOption(String... args) {
+        List<String> words = new ArrayList<>(List.of(args));
+        int at = words.indexOf("help");
+        if (at != 0
+                && (at != 1
+                        || commandLineFor(args).getSubcommands().values().stream()
+                                .allMatch(command -> command.getSubcommands().isEmpty()))) {
+            return args;
+        }
+        words.remove(at);
+        // With --help, the parser would not report an unknown command.
+        if (words.isEmpty() || commands().containsKey(words.get(0))) {
+            words.add("--help");
+        }
+        return words.toArray(String[]::new);
     }
 
     /** The JVM replaces invalid UTF-8 with U+FFFD. Such an argument is corrupt and must not be registered. */
@@ -145,7 +166,12 @@ final class Tagbahn {
         addCommonOptions(command);
         command.registerConverter(HostPort.class, Converters::hostPort);
         command.registerConverter(Duration.class, Converters::duration);
-        command.registerConverter(Mode.class, text -> Converters.constant(Mode.class, text));
+        command.registerConverter(Path.class, Converters::path);
+        command.registerConverter(int.class, Converters::integer);
+        command.registerConverter(Integer.class, Converters::integer);
+        command.registerConverter(long.class, Converters::longInteger);
+        command.registerConverter(Long.class, Converters::longInteger);
+        command.registerConverter(Mode.class, Converters::mode);
         command.registerConverter(Inference.class, text -> Converters.constant(Inference.class, text));
         command.registerConverter(Action.class, text -> Converters.constant(Action.class, text));
         command.registerConverter(Status.class, text -> Converters.constant(Status.class, text));
@@ -175,18 +201,13 @@ final class Tagbahn {
     }
 
     private int reportUsageError(ParameterException error, String... args) {
-        String message = oneLine(String.valueOf(error.getMessage()));
-        if (error instanceof UnmatchedArgumentException unmatched
-                && !unmatched.getSuggestions().isEmpty()) {
-            message += " (did you mean " + String.join(", ", unmatched.getSuggestions()) + "?)";
-        }
-        environment.printStatus(message);
+        environment.printStatus(oneLine(Corrections.describe(error)));
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
         environment.err().println("Run '" + command + " --help' for usage.");
         return ExitCode.USAGE;
     }
 
-    private int report(Exception error, boolean verbose) {
+    private int report(Throwable error, boolean verbose) {
         if (error instanceof OutputFailure failure && failure.brokenPipe()) {
             outputFailed = true;
             return ExitCode.DONE;
@@ -194,9 +215,9 @@ final class Tagbahn {
         Failure failure = Failure.of(error);
         environment.printStatus(oneLine(failure.message()));
         outputFailed |= error instanceof OutputFailure;
-        failure.hint().ifPresent(hint -> environment.err().println("  " + hint));
+        failure.hint().ifPresent(environment::printHint);
         if (verbose) {
-            error.printStackTrace(environment.err());
+            environment.err().print(TerminalText.lines(Logging.stackTrace(error)));
         }
         return failure.exitCode();
     }
@@ -240,7 +261,7 @@ final class Tagbahn {
                 "",
                 "Exit codes: 0 success, 1 nothing found, 2 invalid usage or rejected input,",
                 "3 registry unreachable or not ready.",
-                "Run 'tagbahn COMMAND --help' for a command's options, or 'tagbahn demo' for an example."
+                "Run 'tagbahn help COMMAND' for a command's options, or 'tagbahn demo' for an example."
             })
     private static final class Root {}
 

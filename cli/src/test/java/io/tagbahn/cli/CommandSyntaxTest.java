@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -118,11 +119,31 @@ final class CommandSyntaxTest {
                         "--help");
     }
 
-    @Test
-    void nearMissOfAnOptionIsSuggested() {
-        assertThat(TestingRun.of("names", "--limt", "3").err())
-                .contains("did you mean")
-                .contains("--limit");
+    @ParameterizedTest
+    @CsvSource({
+        "names --limt 3, --limit",
+        "register --nmae books --address 10.0.0.5:80, --name",
+        "discover -name books, --name",
+        "discover --tags=a, --tag",
+        "serve --port 1, --listen",
+        "token create --scopes read, --scope",
+        "disover, discover",
+        "help disover, discover",
+        "token lsit, list"
+    })
+    void nearMissIsSuggested(String line, String meant) {
+        Outcome outcome = TestingRun.of(line.split(" ", -1));
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).contains("did you mean " + meant + "?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"help, COMMAND", "help discover, discover", "help token list, token list", "token help list, token list"
+    })
+    void helpIsAlsoACommand(String line, String usage) {
+        Outcome outcome = TestingRun.of(line.split(" ", -1));
+        assertThat(outcome.exitCode()).isZero();
+        assertThat(outcome.out()).startsWith("Usage: tagbahn " + usage);
     }
 
     @Test

@@ -13,13 +13,22 @@ import picocli.CommandLine.TypeConversionException;
 final class ConvertersTest {
 
     @ParameterizedTest
-    @CsvSource({"500ms,PT0.5S", "1s,PT1S", "1.5s,PT1.5S", "2m,PT2M", "1h,PT1H", "0s,PT0S", "0.1ms,PT0.0001S"})
+    @CsvSource({
+        "500ms,PT0.5S",
+        "1s,PT1S",
+        "1.5s,PT1.5S",
+        "2m,PT2M",
+        "1h,PT1H",
+        "7d,PT168H",
+        "0s,PT0S",
+        "0.1ms,PT0.0001S"
+    })
     void durationIsParsed(String text, Duration expected) {
         assertThat(Converters.duration(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1", "s", "-1s", "1d", "1 s", "PT1S", "1e3s", "9223372036854775807h", "876001h"})
+    @ValueSource(strings = {"", "1", "s", "-1s", "1w", "1 s", "PT1S", "1e3s", "9223372036854775807h", "876001h"})
     void invalidDurationIsRejected(String text) {
         assertThatThrownBy(() -> Converters.duration(text)).isInstanceOf(TypeConversionException.class);
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tagbahn.cli.console.UsageError;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Instant;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -38,6 +40,25 @@ class LoggingTest {
         assertThat(read.get("error").getAsString()).contains("IllegalStateException: boom");
         assertThat(new Logging.LineFormatter().format(entry("short")))
                 .isEqualTo("2026-01-31T10:15:30.123Z WARN io.tagbahn.server.node.Node short\n");
+    }
+
+    @Test
+    void messageCannotForgeALineOrControlTheTerminal() {
+        LogRecord entry = entry("a\nb\u001B[2J\u009B");
+        assertThat(new Logging.LineFormatter().format(entry)).endsWith(" a\\u000ab\\u001b[2J\\u009b\n");
+
+        entry.setThrown(new IllegalStateException("\u001B[2J\u009B"));
+        assertThat(new Logging.LineFormatter().format(entry) + new Logging.JsonFormatter().format(entry))
+                .doesNotContain("\u001B", "\u009B");
+    }
+
+    @Test
+    void inputOutputErrorIsLoggedWithoutAStackTrace() {
+        Logging.configure(System.err, Level.INFO, Logging.Format.TEXT);
+        LogRecord entry = entry("cannot save");
+        entry.setThrown(new UncheckedIOException(new AccessDeniedException("tokens")));
+
+        assertThat(new Logging.LineFormatter().format(entry)).endsWith(" cannot save: tokens: permission denied\n");
     }
 
     @Test

@@ -154,6 +154,96 @@ final class RegisterCommandTest {
     }
 
     @Test
+    void tagsFileMayHaveCommentsQuotesAndPrefixesInAnyEncoding() throws IOException {
+        String text = String.join(
+                "\r",
+                "@prefix s: <urn:shop#> . # ours",
+                "cards-eu  # in Europe",
+                "<urn:a#b>\t#an IRI",
+                "s:Card s:label \"a # b\" # no dot",
+                "\"c# # d\"",
+                "till #4\u00A0");
+        Path file = Files.writeString(folder.resolve("tags.txt"), text, StandardCharsets.UTF_16);
+
+        assertThat(register("--tags-file", file.toString()).exitCode()).isZero();
+        assertThat(names())
+                .containsExactlyInAnyOrder(
+                        "books",
+                        "cards-eu",
+                        "urn:a#b",
+                        "<urn:shop#Card> <urn:shop#label> \"a # b\"",
+                        "c# # d",
+                        "till #4");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            value = {
+                "p:Card p:accepts p:EUR | prefix 'p:' is not declared",
+                "p:Card a <urn:Payment> . | prefix 'p:' is not declared",
+                "p:Card p:label \"a card\" | prefix 'p:' is not declared",
+                "@base <urn:shop> . | --base",
+                "\"cards\",\"cash\" | after the closing quote"
+            },
+            delimiter = '|',
+            quoteCharacter = '`')
+    void ambiguousLineIsNotRegisteredAsAName(String line, String reason) throws IOException {
+        Path file = Files.writeString(folder.resolve("tags.txt"), "cards\n" + line + "\n");
+        Outcome outcome = register("--tags-file", file.toString());
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).contains("tags.txt:2: ", reason);
+    }
+
+    @Test
+    void emptyLocationIsAbsent() {
+        assertThat(register("--zone", "", "--node", "", "--region", " ").exitCode())
+                .isZero();
+        assertThat(run("discover", "books", "--near", "zone=", "--json").out()).contains("\"zone\":null");
+    }
+
+    @Test
+    void emptyResultExplainsTheName() {
+        assertThat(register().exitCode()).isZero();
+        assertThat(run("discover", "books", "--mode", "specialize").out()).contains("10.0.0.5:8080");
+        assertThat(run("watch", "books", "--changes", "1").out()).contains("10.0.0.5:8080");
+        for (Outcome outcome : List.of(run("discover", "--name", "Books"), run("discover", "boosk"))) {
+            assertThat(outcome.exitCode()).isEqualTo(1);
+            assertThat(outcome.err()).contains("nothing found", "did you mean 'books'?");
+        }
+        assertThat(run("discover", "billing").err()).hasLineCount(1);
+
+        run("set-status", "--id", "books/10.0.0.5:8080", "draining");
+        assertThat(run("discover", "books").err()).contains("none of its instances is up");
+        run("set-status", "--id", "books/10.0.0.5:8080", "up");
+    }
+
+    @Test
+    void controlCharactersNeverReachTheTerminal() {
+        String hostile = "\u001B]0;title\u0007\u009B2J\u007F";
+        for (Outcome outcome : List.of(
+                register("--tag", hostile, "-v"),
+                register("--tags-file", hostile),
+                run("names", "--" + hostile),
+                run(hostile))) {
+            assertThat(outcome.out() + outcome.err())
+                    .contains("\\u009b2J")
+                    .doesNotContainPattern("[\\p{Cc}&&[^\\n\\t]]");
+        }
+    }
+
+    @Test
+    void httpAddressIsRecognized() {
+        String http = "127.0.0.1:" + node.httpPort();
+        Outcome url = run("names", "--registry", "http://" + http);
+        assertThat(url.exitCode()).isEqualTo(2);
+        assertThat(url.err()).contains("HOST:PORT", "http://", "not its HTTP port");
+
+        Outcome port = run("names", "--registry", http);
+        assertThat(port.exitCode()).isEqualTo(3);
+        assertThat(port.err()).contains("to " + http, "this is an HTTP port", "--registry");
+    }
+
+    @Test
     void tagsComeFromStandardInput() {
         Outcome outcome = new TestingRun()
                 .with(RegistryOptions.VARIABLE, node.address())
@@ -220,7 +310,8 @@ final class RegisterCommandTest {
                 "<http://a/s> <http://a/p> \"\\uDC00\\uD800\" | surrogate",
                 "<http://a/s> <http://a/p> \"\\U00110000\" | \\U",
                 "<relative> | --base",
-                ":x | --prefix"
+                ":x | --prefix",
+                "s:Book s:genre s:Horror | prefix 's:' is not declared"
             },
             delimiter = '|',
             quoteCharacter = '`')
@@ -236,15 +327,15 @@ final class RegisterCommandTest {
         "--weight,65536,between 0 and 65535",
         "--weight,2147483648,2147483648",
         "--weight,-1,between 0 and 65535",
-        "--ttl,0s,between 1s and 24h",
-        "--ttl,25h,between 1s and 24h",
+        "--ttl,0s,between 1s and 24d",
+        "--ttl,25d,between 1s and 24d",
         "--ttl,9223372036854775808s,duration",
         "--address,10.0.0.5:2147483648,65535",
         "--address,10.0.0.5:65536,65535",
         "--timeout,0s,between 1ms and 10m",
         "--meta,novalue,KEY=VALUE",
         "--id,' x',whitespace",
-        "--zone,'',empty"
+        "--weight,ten,not a whole number"
     })
     void valueOutOfItsRangeIsRefusedWithTheRange(String option, String value, String range) {
         Outcome outcome = register(option, value);

@@ -163,6 +163,12 @@ final class ServeCommandTest {
         return Stream.of(
                 List.of("no such key", "--set", "lease.defualt=1s"),
                 List.of("lease.default", "--set", "lease.defualt=1s"),
+                List.of("did you mean dns.listen?", "--set", "dns.port=53"),
+                List.of("did you mean node.listen?", "--set", "port=21300"),
+                List.of("did you mean node.zone?", "--set", "zone=east"),
+                List.of("did you mean access.mode?", "--set", "acess.mode="),
+                List.of("lists the settings", "--set", "colour=red"),
+                List.of("full path", "--data-dir", "~/tagbahn"),
                 List.of("KEY=VALUE", "--set", "lease.default"),
                 List.of("node.listen", "--listen", "127.0.0.1"),
                 List.of("65535", "--listen", "127.0.0.1:65536"),
@@ -185,13 +191,13 @@ final class ServeCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"key=caf\u00e9", "key=\\u12"})
+    @ValueSource(strings = {"key=caf\u00e9", "key=\\u12", "cluster.plain-true", "cluster.replicas=0"})
     void fileThatCannotBeReadIsRefused(String text) throws IOException {
         Path file = folder.resolve("node.properties");
         Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
         Outcome outcome = serveAnywhere("--config", file.toString());
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains(file.toString());
+        assertThat(outcome.err()).contains(file + ":1: ");
     }
 
     @Test

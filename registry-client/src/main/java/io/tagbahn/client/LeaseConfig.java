@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * Settings of registrations and their leases. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param duration requested lease duration, which the registry may clamp; 1 s to 24 h, default 30 s
+ * @param duration requested lease duration, which the registry may clamp; 1 s to 24 days, default 30 s
  * @param reregisterSpread registrations that the registry has lost are sent again after a random delay of up to this
  *     fraction of the heartbeat interval, so that clients do not all return at once; 0 to 1, default 0.8
  * @param closeTimeout how long closing waits for the registry to confirm deregistration; 0 to 10 min, default 2 s
@@ -17,7 +17,7 @@ public record LeaseConfig(
         Duration duration, double reregisterSpread, Duration closeTimeout, int registrationsMax, int tagsPerCallMax) {
 
     public LeaseConfig {
-        Ranges.check("lease.duration", duration, Duration.ofSeconds(1), Duration.ofHours(24));
+        Ranges.check("lease.duration", duration, Duration.ofSeconds(1), Duration.ofDays(24));
         Ranges.check("lease.reregisterSpread", reregisterSpread, 0.0, 1.0);
         Ranges.check("lease.closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(10));
         Ranges.check("lease.registrationsMax", registrationsMax, 1, 100_000);

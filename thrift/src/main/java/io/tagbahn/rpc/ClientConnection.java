@@ -20,6 +20,7 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.HostLookup;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
+import io.tagbahn.text.Causes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,7 @@ final class ClientConnection {
     private static final Logger log = LoggerFactory.getLogger(RpcClient.class);
     private static final int BATCH_BYTES = 1 << 16;
     private static final int BATCH_BYTES_FIRST = 512;
+    private static final int HTTP_MAGIC = 0x48545450; // "HTTP" in ASCII
     private static final int BACKOFF_DOUBLINGS_MAX = 20;
 
     private final RpcClient client;
@@ -112,7 +114,7 @@ final class ClientConnection {
         PendingCall<?> call = submitted.poll();
         while (call != null) {
             if (closed) {
-                fail(call, new Unreachable("client of " + client.address() + " is closed"));
+                fail(call, new Unreachable("client of " + client.target() + " is closed"));
             } else {
                 deadlines.add(call);
                 waiting.add(call);
@@ -253,7 +255,7 @@ final class ClientConnection {
         try {
             TApplicationException failure = TApplicationException.readFrom(protocol);
             return new RegistryFault(
-                    method + " failed at " + client.address() + ": " + failure.getMessage() + " (application exception "
+                    method + " failed at " + client.target() + ": " + failure.getMessage() + " (application exception "
                             + failure.getType() + ")",
                     failure);
         } catch (TException | RuntimeException e) {
@@ -275,13 +277,11 @@ final class ClientConnection {
             fail(
                     call,
                     new OutcomeUnknown(
-                            "timed out waiting for the " + call.method + " response from " + client.address()));
+                            "timed out waiting for the " + call.method + " response from " + client.target()));
             closeIfSilent(call);
         } else {
             waiting.remove(call);
-            fail(
-                    call,
-                    unreachable("timed out waiting for a connection to " + client.address() + " for " + call.method));
+            fail(call, unreachable("timed out waiting for a connection to " + client.target() + " for " + call.method));
         }
     }
 
@@ -302,7 +302,7 @@ final class ClientConnection {
         if (silentNanos >= client.config().connectTimeout().toNanos()) {
             log.warn(
                     "closing connection to {}: nothing received for {} ms",
-                    client.address(),
+                    client.target(),
                     TimeUnit.NANOSECONDS.toMillis(silentNanos));
             open.close();
         }
@@ -316,7 +316,7 @@ final class ClientConnection {
         }
         if (backingOff) {
             if (client.config().whileDisconnected() == RpcClientConfig.WhileDisconnected.FAIL) {
-                failWaiting(unreachable("no connection to " + client.address()));
+                failWaiting(unreachable("no connection to " + client.target()));
             }
             return;
         }
@@ -357,7 +357,7 @@ final class ClientConnection {
             return;
         }
         if (client.config().whileDisconnected() == RpcClientConfig.WhileDisconnected.FAIL) {
-            failWaiting(unreachable("cannot connect to " + client.address()));
+            failWaiting(unreachable("cannot connect to " + client.target()));
         }
         backingOff = true;
         loop.schedule(
@@ -374,7 +374,7 @@ final class ClientConnection {
      */
     private Unreachable unreachable(String what) {
         Throwable cause = lastFailure;
-        return cause == null ? new Unreachable(what) : new Unreachable(what + ": " + cause.getMessage(), cause);
+        return cause == null ? new Unreachable(what) : new Unreachable(what + ": " + Causes.reason(cause), cause);
     }
 
     /** Exponential backoff with full jitter. */
@@ -394,13 +394,17 @@ final class ClientConnection {
         }
     }
 
+    private static boolean startsWithHttp(ByteBuf bytes) {
+        return bytes.readableBytes() >= Integer.BYTES && bytes.getInt(bytes.readerIndex()) == HTTP_MAGIC;
+    }
+
     private void lost(String why) {
         channel = null;
         List<PendingCall<?>> lost = new ArrayList<>(inFlight.values());
         inFlight.clear();
         for (PendingCall<?> call : lost) {
             deadlines.remove(call);
-            fail(call, new OutcomeUnknown("connection to " + client.address() + " lost during " + call.method + why));
+            fail(call, new OutcomeUnknown("connection to " + client.target() + " lost during " + call.method + why));
         }
         // Calls that were not sent yet use the next connection.
         pump();
@@ -410,7 +414,7 @@ final class ClientConnection {
     private void shut() {
         closed = true;
         drain();
-        failWaiting(new Unreachable("client of " + client.address() + " is closed"));
+        failWaiting(new Unreachable("client of " + client.target() + " is closed"));
         Channel open = channel;
         if (open != null) {
             lost("");
@@ -452,6 +456,7 @@ final class ClientConnection {
         private final Channel opened;
         private final MessageFramer framer;
         private boolean counted;
+        private boolean received;
         private String broken = "";
 
         Inbound(Channel opened) {
@@ -519,6 +524,13 @@ final class ClientConnection {
             reading = true;
             reads++;
             silent = false;
+            if (!received && startsWithHttp(bytes)) {
+                bytes.release();
+                broken = ": " + RpcClient.HTTP_PORT;
+                opened.close();
+                return;
+            }
+            received = true;
             framer.add(bytes);
             try {
                 while (channel == opened && framer.next()) {
@@ -526,7 +538,7 @@ final class ClientConnection {
                     framer.consumed();
                 }
             } catch (BrokenStream e) {
-                log.warn("closing connection to {}: {}", client.address(), e.getMessage());
+                log.warn("closing connection to {}: {}", client.target(), e.getMessage());
                 opened.close();
             }
         }
@@ -564,7 +576,7 @@ final class ClientConnection {
                 // finished.
                 broken = ": " + Handshakes.describe(failure);
             } else if (!(cause instanceof java.io.IOException)) {
-                log.warn("connection to {} failed", client.address(), cause);
+                log.warn("connection to {} failed", client.target(), cause);
             }
             opened.close();
         }

@@ -4,6 +4,7 @@ package io.tagbahn.rpc;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
 import java.net.InetSocketAddress;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * <p>It connects on demand, and reconnects with exponential backoff and jitter. It never sends a call twice.
  */
 public final class RpcClient implements AutoCloseable {
+
+    /** Ends the error message of a call to a port that answers in HTTP. */
+    public static final String HTTP_PORT = "this is an HTTP port, not a Thrift port";
 
     private static final Logger log = LoggerFactory.getLogger(RpcClient.class);
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
@@ -88,6 +92,11 @@ public final class RpcClient implements AutoCloseable {
 
     public InetSocketAddress address() {
         return address;
+    }
+
+    /** Returns the address for messages. */
+    String target() {
+        return Addresses.format(address);
     }
 
     /** Returns the number of unfinished calls. */
@@ -179,7 +188,7 @@ public final class RpcClient implements AutoCloseable {
         }
         try {
             if (!done.await(CLOSE_BOUND.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("client of {} did not close within {}", address, CLOSE_BOUND);
+                log.warn("client of {} did not close within {}", target(), CLOSE_BOUND);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

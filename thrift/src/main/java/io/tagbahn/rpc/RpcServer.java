@@ -9,11 +9,11 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class RpcServer implements AutoCloseable {
                 });
         var bound = bootstrap.bind(bind).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException("cannot bind " + bind, bound.cause()));
+            throw Addresses.cannotBind(bind, "TCP", bound.cause());
         }
         acceptor = bound.channel();
         RpcLimits limits = shared.limits;

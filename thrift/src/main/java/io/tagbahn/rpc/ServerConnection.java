@@ -9,9 +9,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
 import io.tagbahn.rpc.codec.BufferProtocol;
-import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -281,7 +281,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         CompletionStage<R> stage;
         try {
-            stage = method.handler().handle(arguments, new RpcCall(peer(), timeouts.lastReadNanos(), peerName));
+            stage = method.handler()
+                    .handle(arguments, new RpcCall(channel.remoteAddress(), timeouts.lastReadNanos(), peerName));
         } catch (RuntimeException | Error e) {
             fail(call, e);
             return;
@@ -527,8 +528,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return framer.form().orElseThrow();
     }
 
-    private SocketAddress peer() {
-        return channel.remoteAddress();
+    private String peer() {
+        return Addresses.format(channel.remoteAddress());
     }
 
     private void execute(Runnable task) {

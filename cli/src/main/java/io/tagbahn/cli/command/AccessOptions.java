@@ -8,9 +8,11 @@ import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.text.Line;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -77,7 +79,7 @@ public final class AccessOptions {
             throw new UsageError("--token and --token-file cannot be used together");
         }
         if (token != null) {
-            return Optional.of(TokenSource.of(token));
+            return Optional.of(TokenSource.of(Line.strip(token)));
         }
         if (tokenFile != null) {
             return Optional.of(TokenSource.file(tokenFile));
@@ -97,10 +99,19 @@ public final class AccessOptions {
         boolean wanted = tls
                 || certificate != null
                 || trusted.isPresent()
-                || environment.variable(TLS).filter("true"::equals).isPresent();
+                || environment.variable(TLS).map(AccessOptions::isOn).orElse(false);
         return wanted
                 ? Optional.of(new TlsConfig(trusted, Optional.ofNullable(certificate), Optional.ofNullable(key)))
                 : Optional.empty();
+    }
+
+    /** Refuses other words, because taking one for "off" would send the token unencrypted. */
+    private static boolean isOn(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> true;
+            case "false", "no", "off", "0" -> false;
+            default -> throw new UsageError(TLS + " must be true or false, got '" + text + "'");
+        };
     }
 
     private static Path path(String variable, String text) {

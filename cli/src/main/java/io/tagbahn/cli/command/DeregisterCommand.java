@@ -53,10 +53,7 @@ public final class DeregisterCommand implements Callable<Integer> {
             client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
             if (!known) {
                 environment.printStatus("not registered: " + id);
-                environment
-                        .err()
-                        .println(
-                                "  run 'tagbahn discover --name SERVICE --json' to see the ids of a service's instances");
+                environment.printHint("run 'tagbahn discover SERVICE' to see the ids of a service's instances");
                 return ExitCode.NOTHING_FOUND;
             }
         }

@@ -18,6 +18,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
@@ -32,10 +34,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn discover}. */
 @Command(
@@ -50,6 +54,7 @@ import picocli.CommandLine.Option;
             "Exits with 1 if nothing is found.",
             "",
             "Examples:",
+            "  tagbahn discover cards",
             "  tagbahn discover --concept :Payment --explain \\",
             "      --prefix =https://shop.example/ns#",
             "  tagbahn discover --concept :EuroPayment --reasoner owl \\",
@@ -100,6 +105,9 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     @Mixin
     private JsonOption json = new JsonOption();
+
+    @Parameters(arity = "0..1", paramLabel = "[NAME]", description = "Find this service name or exact tag.")
+    private @Nullable String nameOrTag;
 
     @Option(names = "--tag", paramLabel = "TAG", description = "Find this exact tag. Repeatable.")
     private List<String> tags = new ArrayList<>();
@@ -172,27 +180,43 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         TermExpander terms = termOptions.terms();
         List<MatchQuery> queries = queries(terms);
-        if (tags.isEmpty() && name == null && queries.isEmpty()) {
-            throw new UsageError("no query: give --tag, --name, --concept or --statement");
+        List<Tag> exact = Stream.concat(Stream.ofNullable(nameOrTag), tags.stream())
+                .map(text -> TagArgument.parse(text, terms))
+                .distinct()
+                .toList();
+        if (exact.isEmpty() && name == null && queries.isEmpty()) {
+            throw new UsageError("no query: give a service name, or --tag, --name, --concept or --statement");
         }
-        Optional<Locality> here = Optional.ofNullable(near).map(DiscoverCommand::place);
+        Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
         // Read files first, so that a broken one is reported even if the query would find nothing.
         List<Ontology> documents = OntologyLoader.read(ontologies);
         Optional<Reasoning> reasoning = reasoner.reasoning();
         DiscoveryReport found;
+        Optional<String> hint;
         try (RegistryClient client = registry.connect(environment)) {
-            found = byName(client).and(byTags(client, terms));
+            found = byName(client).and(byTags(client, exact));
             if (!queries.isEmpty()) {
                 found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
             }
             found = ordered(found, client, here);
+            hint = found.matches().isEmpty() && !json.isEnabled() ? hint(client, exact) : Optional.empty();
         }
         if (json.isEnabled()) {
             environment.out().json(found.json());
         } else {
             found.print(environment, terms);
+            hint.ifPresent(environment::printHint);
         }
         return found.exitCode();
+    }
+
+    /** Explains an empty result for the first service name in the query. */
+    private Optional<String> hint(RegistryClient client, List<Tag> exact) {
+        return Stream.concat(
+                        Stream.ofNullable(name),
+                        exact.stream().filter(ServiceName.class::isInstance).map(Tag::spelling))
+                .findFirst()
+                .flatMap(missing -> NameHint.of(client, missing));
     }
 
     /** The index for inference in the client; empty if the registry infers. */
@@ -259,14 +283,11 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
     }
 
-    private DiscoveryReport byTags(RegistryClient client, TermExpander terms) {
-        if (tags.isEmpty()) {
+    private static DiscoveryReport byTags(RegistryClient client, List<Tag> exact) {
+        if (exact.isEmpty()) {
             return DiscoveryReport.NOTHING;
         }
-        List<String> spellings = tags.stream()
-                .map(tag -> TagArgument.parse(tag, terms).spelling())
-                .distinct()
-                .toList();
+        List<String> spellings = exact.stream().map(Tag::spelling).toList();
         try {
             TagPeers peers = client.tagDiscover(spellings);
             List<Found> found = spellings.stream()
@@ -305,9 +326,9 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         try {
             return new Locality(
-                    Optional.ofNullable(parts.get("node")),
-                    Optional.ofNullable(parts.get("zone")),
-                    Optional.ofNullable(parts.get("region")));
+                    RegisterCommand.unlessBlank(parts.get("node")),
+                    RegisterCommand.unlessBlank(parts.get("zone")),
+                    RegisterCommand.unlessBlank(parts.get("region")));
         } catch (InvalidArgument e) {
             throw e.within("--near");
         }

@@ -8,6 +8,7 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.security.KeyFolder;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -110,7 +111,7 @@ public final class KeysCommand implements Callable<Integer> {
                 case ROTATE -> rotate(open(keys));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("keys in " + keys + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("keys in " + keys + ": " + Causes.describe(e), e);
         }
         return ExitCode.DONE;
     }
@@ -174,7 +175,7 @@ public final class KeysCommand implements Callable<Integer> {
                     ? open(keys)
                     : KeyFolder.create(keys, NodeConfig.defaults().cluster().name(), List.of(), new SecureRandom());
         } catch (IOException e) {
-            throw new UncheckedIOException("keys in " + keys + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("keys in " + keys + ": " + Causes.describe(e), e);
         }
     }
 }

@@ -28,6 +28,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +66,7 @@ import picocli.CommandLine.Option;
 public final class RegisterCommand implements Callable<Integer> {
 
     private static final Duration LEASE_MIN = Duration.ofSeconds(1);
-    private static final Duration LEASE_MAX = Duration.ofHours(24);
+    private static final Duration LEASE_MAX = Duration.ofDays(24);
 
     /** Tags per request. Long tags reach {@link #PART_CHARS_MAX} first. */
     private static final int PART_TAGS_MAX = 10_000;
@@ -112,7 +113,7 @@ public final class RegisterCommand implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "Expire the registration this long after its last renewal, 1s to 24h. Default: 30s.")
+            description = "Expire the registration this long after its last renewal, 1s to 24d. Default: 30s.")
     private Duration ttl = Duration.ofSeconds(30);
 
     @HelpGroup(Section.INSTANCE)
@@ -153,7 +154,7 @@ public final class RegisterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (ttl.compareTo(LEASE_MIN) < 0 || ttl.compareTo(LEASE_MAX) > 0) {
-            throw new InvalidArgument("--ttl", "must be between 1s and 24h, got " + UsageError.format(ttl));
+            throw new InvalidArgument("--ttl", "must be between 1s and 24d, got " + UsageError.format(ttl));
         }
         Instance instance = instance();
         List<Tag> all = allTags();
@@ -168,12 +169,16 @@ public final class RegisterCommand implements Callable<Integer> {
         HostPort hostPort = Optional.ofNullable(address)
                 .orElseThrow(() -> new InvalidArgument("--address", "is required; pass HOST:PORT"));
         Instance instance = Instance.of(new ServiceName(name), hostPort)
-                .withLocality(
-                        new Locality(Optional.ofNullable(node), Optional.ofNullable(zone), Optional.ofNullable(region)))
+                .withLocality(new Locality(unlessBlank(node), unlessBlank(zone), unlessBlank(region)))
                 .withWeight(weight)
                 .withMetadata(metadata());
         Instance checked = checkOptions.apply(instance);
         return id == null ? checked : checked.withId(new InstanceId(id));
+    }
+
+    /** An unset shell variable gives an empty argument, which means the same as no option. */
+    static Optional<String> unlessBlank(@Nullable String text) {
+        return Optional.ofNullable(text).filter(value -> !value.isBlank());
     }
 
     private Map<String, String> metadata() {
@@ -280,11 +285,10 @@ public final class RegisterCommand implements Callable<Integer> {
         } else {
             environment
                     .out()
-                    .line("registered " + grant.instanceId() + " with " + count
-                            + (count == 1 ? " tag in " : " tags in ") + millis
+                    .line("registered " + grant.instanceId() + " with " + Plural.of(count, "tag") + " in " + millis
                             + " ms: generation " + grant.generation() + ", lease "
                             + grant.lease().toMillis() + " ms, "
-                            + grant.copiesMade() + " of " + grant.copiesWanted() + " copies");
+                            + grant.copiesMade() + " of " + Plural.of(grant.copiesWanted(), "copy", "copies"));
         }
         environment.out().flush();
     }

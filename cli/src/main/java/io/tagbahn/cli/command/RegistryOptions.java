@@ -38,7 +38,7 @@ public final class RegistryOptions {
             paramLabel = "HOST:PORT",
             split = ",",
             description = "Connect to these nodes (comma-separated). Default: TAGBAHN_REGISTRY, or 127.0.0.1:21300.")
-    private List<HostPort> registries = new ArrayList<>();
+    private List<String> registries = new ArrayList<>();
 
     @Option(
             names = "--timeout",
@@ -84,16 +84,25 @@ public final class RegistryOptions {
 
     private List<HostPort> nodes(Environment environment) {
         if (!registries.isEmpty()) {
-            return registries;
+            return parse("--registry", String.join(",", registries));
         }
-        Optional<String> variable = environment.variable(VARIABLE);
-        if (variable.isEmpty()) {
-            return List.of(RegistryClientConfig.REGISTRY_DEFAULT);
+        return environment
+                .variable(VARIABLE)
+                .map(text -> parse("the environment variable " + VARIABLE, text))
+                .orElse(List.of(RegistryClientConfig.REGISTRY_DEFAULT));
+    }
+
+    private static List<HostPort> parse(String source, String text) {
+        if (text.contains("://")) {
+            throw new InvalidArgument(
+                    source,
+                    "use HOST:PORT, without a scheme such as http://, and the node's Thrift port (21300 by default),"
+                            + " not its HTTP port (8500 by default); got '" + text + "'");
         }
         try {
-            return RegistryClientConfig.parseRegistries(variable.get());
+            return RegistryClientConfig.parseRegistries(text);
         } catch (InvalidArgument e) {
-            throw e.within("the environment variable " + VARIABLE);
+            throw new InvalidArgument(source, "'" + text + "': " + e.reason());
         }
     }
 }

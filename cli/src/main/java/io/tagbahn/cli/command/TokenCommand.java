@@ -23,6 +23,7 @@ import io.tagbahn.server.access.TokenText;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +133,7 @@ public final class TokenCommand implements Callable<Integer> {
             } catch (FileAlreadyExistsException e) {
                 throw new UsageError("--out " + out + ": file already exists");
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot write " + out + ": " + e.getMessage(), e);
+                throw new UncheckedIOException("cannot write " + out + ": " + Causes.reason(e), e);
             }
         }
 
@@ -197,7 +198,8 @@ public final class TokenCommand implements Callable<Integer> {
                 TokenInbox.of(node.dataDirectory()).put(made.token());
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot write the token to data directory " + node.dataDirectory() + ": " + e, e);
+                        "cannot write the token to data directory " + node.dataDirectory() + ": " + Causes.reason(e),
+                        e);
             }
             destination.print(made.toNewToken(List.of()), environment);
             environment.printStatus("the token becomes valid within a second if a node is running on "

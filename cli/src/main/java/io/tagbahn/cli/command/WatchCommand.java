@@ -29,10 +29,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn watch}. */
 @Command(
@@ -56,6 +58,9 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Mixin
     private JsonOption json = new JsonOption();
+
+    @Parameters(arity = "0..1", paramLabel = "[NAME]", description = "Watch this service name or exact tag.")
+    private @Nullable String nameOrTag;
 
     @Option(names = "--tag", paramLabel = "TAG", description = "Watch this exact tag or service name. Repeatable.")
     private List<String> tags = new ArrayList<>();
@@ -95,13 +100,13 @@ public final class WatchCommand implements Callable<Integer> {
             throw new InvalidArgument("--changes", "must be at least 1, got " + left);
         }
         TermExpander terms = termOptions.terms();
-        List<String> spellings = tags.stream()
+        List<String> spellings = Stream.concat(Stream.ofNullable(nameOrTag), tags.stream())
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
                 .distinct()
                 .toList();
         List<MatchQuery> queries = queries(terms);
         if (spellings.isEmpty() && queries.isEmpty()) {
-            throw new UsageError("nothing to watch; pass --tag, --concept or --statement");
+            throw new UsageError("nothing to watch; pass a service name, or --tag, --concept or --statement");
         }
         environment.stop().enableGracefulStop();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);

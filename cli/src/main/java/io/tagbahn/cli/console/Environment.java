@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import io.tagbahn.text.Line;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
@@ -25,13 +26,18 @@ public record Environment(
         LongSupplier nanos,
         StopSignal stop) {
 
-    /** Returns an environment variable, or empty if it is unset or empty. */
+    /** Returns an environment variable, or empty if it is unset or blank. Strips the CR that an env file may leave. */
     public Optional<String> variable(String name) {
-        return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
+        return Optional.ofNullable(variables.get(name)).map(Line::strip).filter(value -> !value.isEmpty());
     }
 
     /** Prints a status line or warning to standard error. */
     public void printStatus(String message) {
-        err.println("tagbahn: " + message);
+        err.println("tagbahn: " + TerminalText.line(message));
+    }
+
+    /** Prints what to do next, indented below a status line. */
+    public void printHint(String hint) {
+        err.println("  " + TerminalText.line(hint));
     }
 }

@@ -12,10 +12,14 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.server.node.InvalidConfig;
+import io.tagbahn.server.node.config.BindFailure;
+import io.tagbahn.server.node.config.NodeSettings;
+import io.tagbahn.text.Causes;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -75,12 +79,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                     Optional.of("start a node with 'tagbahn serve', or select one with --registry HOST:PORT"));
         }
         if (error instanceof OutcomeUnknown) {
-            return new Failure(
-                    ExitCode.UNAVAILABLE,
-                    message,
-                    Optional.of(
-                            "no response arrived; it is safe to retry. Check that --registry is a Thrift port "
-                                    + "(21300 by default), try a longer --timeout, or pass --tls or --tls-ca FILE if the node uses TLS"));
+            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(message)));
         }
         if (error instanceof NotReady notReady) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(retryHint(notReady.retryAfter())));
@@ -110,33 +109,49 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         if (error instanceof OutputFailure) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.empty());
         }
+        if (error instanceof OutOfMemoryError) {
+            return new Failure(
+                    ExitCode.UNAVAILABLE,
+                    "out of memory",
+                    Optional.of("allow a larger heap, for example with TAGBAHN_JVM_OPTS=-Xmx2g"));
+        }
         return new Failure(
                 ExitCode.UNAVAILABLE,
-                error.getClass().getSimpleName() + ": " + message,
+                "internal error: " + Causes.describe(error),
                 Optional.of("this is a bug; rerun with -v for a stack trace"));
+    }
+
+    private static String noResponseHint(String message) {
+        if (message.contains(RpcClient.HTTP_PORT)) {
+            return "pass the node's Thrift port (node.listen, 21300 by default) to --registry";
+        }
+        return message.contains("timed out") || message.contains("no response within")
+                ? "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
+                        + " --registry is its Thrift port (21300 by default)"
+                : "it is safe to retry. If the node uses TLS, pass --tls or --tls-ca FILE; otherwise check that"
+                        + " --registry is its Thrift port (21300 by default)";
     }
 
     /** Describes an operating system error, such as a busy port or an unreadable file. */
     private static Failure ofSystem(UncheckedIOException error) {
-        Throwable cause = error.getCause();
-        String message = String.valueOf(error.getMessage());
-        if (cause != null && message.equals(cause.toString())) {
-            message = String.valueOf(cause.getMessage());
-        }
         Throwable root = error;
-        for (Throwable next = cause; next != null; next = next.getCause()) {
+        for (Throwable next = error.getCause(); next != null; next = next.getCause()) {
             root = next;
         }
-        String reason = String.valueOf(root.getMessage());
-        if (!message.contains(reason)) {
-            message = message + ": " + reason;
-        }
+        String message = Causes.describe(error);
+        String reason = Causes.reason(root);
         return new Failure(
                 ExitCode.UNAVAILABLE,
-                message,
-                root instanceof BindException
-                        ? Optional.of("choose another address or port with --listen HOST:PORT")
-                        : Optional.empty());
+                message.toLowerCase(Locale.ROOT).contains(reason.toLowerCase(Locale.ROOT))
+                        ? message
+                        : message + ": " + reason,
+                error instanceof BindFailure bind ? Optional.of(bindHint(bind)) : Optional.empty());
+    }
+
+    private static String bindHint(BindFailure failure) {
+        String key = failure.key();
+        return "choose another address or port with "
+                + (key.equals(NodeSettings.LISTEN.key()) ? "--listen HOST:PORT" : "--set " + key + "=HOST:PORT");
     }
 
     private static String retryHint(Optional<Duration> after) {

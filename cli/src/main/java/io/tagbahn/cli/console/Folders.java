@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ public final class Folders {
         try {
             return Files.createTempDirectory("tagbahn-");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create a temporary directory: " + Causes.describe(e), e);
         }
     }
 
@@ -29,7 +30,7 @@ public final class Folders {
             Files.createDirectories(file.toAbsolutePath().getParent());
             Files.writeString(file, text, StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
         }
     }
 
@@ -40,7 +41,7 @@ public final class Folders {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove " + folder + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot remove " + folder + ": " + Causes.reason(e), e);
         }
     }
 }

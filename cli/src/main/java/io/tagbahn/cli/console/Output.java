@@ -2,16 +2,18 @@
 package io.tagbahn.cli.console;
 
 import com.google.gson.JsonElement;
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.JsonPrimitive;
+import io.tagbahn.text.TextFile;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BooleanSupplier;
 
 /**
- * Standard output, always with UTF-8 and {@code \n}. Confined to one thread. A failed write throws
+ * Standard output, always with UTF-8 and {@code \n}, and with control characters escaped. Confined to one thread. A failed write throws
  * {@link OutputFailure}.
  */
 public final class Output {
@@ -19,29 +21,45 @@ public final class Output {
     private static final int BUFFER_CHARS = 1 << 16;
 
     private final OutputStream stream;
+    private final BooleanSupplier isTerminal;
     private final Writer writer;
 
+    /** Creates an output that is not a terminal. */
     public Output(OutputStream stream) {
+        this(stream, () -> false);
+    }
+
+    /** @param isTerminal asked only when a document is written */
+    public Output(OutputStream stream, BooleanSupplier isTerminal) {
         this.stream = stream;
+        this.isTerminal = isTerminal;
         this.writer = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), BUFFER_CHARS);
     }
 
-    /** Returns the underlying writer, for libraries that print on their own. */
+    /** Returns the underlying writer, which escapes nothing, for the option parser's help. */
     public Writer writer() {
         return writer;
     }
 
     public void line(String text) {
+        write(TerminalText.lines(text));
+        write("\n");
+    }
+
+    private void write(String text) {
         try {
             writer.write(text);
-            writer.write('\n');
         } catch (IOException e) {
             throw new OutputFailure(e);
         }
     }
 
-    /** Writes raw bytes. */
+    /** Writes a document: unchanged to a file or pipe, and as escaped text to a terminal. */
     public void bytes(byte[] bytes) {
+        if (isTerminal.getAsBoolean()) {
+            write(TerminalText.lines(new String(bytes, TextFile.charset(bytes))));
+            return;
+        }
         try {
             writer.flush();
             stream.write(bytes);
@@ -71,31 +89,19 @@ public final class Output {
     /** An open JSON array of strings. */
     public final class JsonStrings {
 
-        private final JsonWriter json = new JsonWriter(writer);
+        private boolean empty = true;
 
         private JsonStrings() {
-            try {
-                json.beginArray();
-            } catch (IOException e) {
-                throw new OutputFailure(e);
-            }
+            write("[");
         }
 
         public void add(String value) {
-            try {
-                json.value(value);
-            } catch (IOException e) {
-                throw new OutputFailure(e);
-            }
+            write((empty ? "" : ",") + TerminalText.line(new JsonPrimitive(value).toString()));
+            empty = false;
         }
 
         public void end() {
-            try {
-                json.endArray();
-            } catch (IOException e) {
-                throw new OutputFailure(e);
-            }
-            line("");
+            line("]");
         }
     }
 }

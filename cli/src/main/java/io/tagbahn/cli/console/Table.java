@@ -8,7 +8,10 @@ public final class Table {
 
     private Table() {}
 
-    public static void print(Output out, List<List<String>> rows) {
+    public static void print(Output out, List<List<String>> cells) {
+        List<List<String>> rows = cells.stream()
+                .map(row -> row.stream().map(TerminalText::line).toList())
+                .toList();
         int columns = rows.stream().mapToInt(List::size).max().orElse(0);
         int[] widths = new int[columns];
         for (List<String> row : rows) {

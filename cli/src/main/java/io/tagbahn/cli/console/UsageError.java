@@ -13,8 +13,11 @@ public final class UsageError extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** Formats a duration for a message, such as {@code 25h} or {@code 0.5s}. */
+    /** Formats a duration for a message, such as {@code 7d}, {@code 25h} or {@code 0.5s}. */
     public static String format(Duration duration) {
+        if (duration.toDays() > 1 && duration.equals(Duration.ofDays(duration.toDays()))) {
+            return duration.toDays() + "d";
+        }
         return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
@@ -13,6 +14,8 @@ import io.tagbahn.server.edge.http.Router;
 import io.tagbahn.server.edge.http.TracedRoutes;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.rest.RestApi;
+import io.tagbahn.server.node.config.BindFailure;
+import io.tagbahn.server.node.config.HttpSettings;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
@@ -70,17 +73,19 @@ final class HttpPort implements AutoCloseable {
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());
         try {
-            HttpServer server = HttpServer.start(
-                    loops,
-                    listen.socketAddress(),
-                    router,
-                    services.guard()::authenticate,
-                    admission,
-                    meters,
-                    limits,
-                    sources.clock(),
-                    tls.map(TlsProvider.class::cast));
-            log.info("serving HTTP on {}", server.address());
+            HttpServer server = BindFailure.naming(
+                    HttpSettings.LISTEN,
+                    () -> HttpServer.start(
+                            loops,
+                            listen.socketAddress(),
+                            router,
+                            services.guard()::authenticate,
+                            admission,
+                            meters,
+                            limits,
+                            sources.clock(),
+                            tls.map(TlsProvider.class::cast)));
+            log.info("serving HTTP on {}", Addresses.format(server.address()));
             return Optional.of(new HttpPort(loops, server, config.drain()));
         } catch (UncheckedIOException e) {
             loops.close();

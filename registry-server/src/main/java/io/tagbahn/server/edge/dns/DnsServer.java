@@ -12,10 +12,10 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.tagbahn.model.Host;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.service.Services;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -102,7 +102,7 @@ public final class DnsServer implements AutoCloseable {
         var swept = loop.scheduleWithFixedDelay(tcp::closeIdle, sweepNanos, sweepNanos, TimeUnit.NANOSECONDS);
         bound.connections().closeFuture().addListener(ended -> swept.cancel(false));
         names.start();
-        log.info("serving DNS for {} on {}", config.domain(), address());
+        log.info("serving DNS for {} on {}", config.domain(), Addresses.format(address()));
     }
 
     /** The TCP and UDP sockets, which share one port number. */
@@ -169,7 +169,7 @@ public final class DnsServer implements AutoCloseable {
 
     private static Channel bound(ChannelFuture binding, InetSocketAddress address) {
         if (!binding.awaitUninterruptibly().isSuccess()) {
-            throw new UncheckedIOException(new IOException("cannot bind " + address + " for DNS", binding.cause()));
+            throw Addresses.cannotBind(address, "TCP and UDP", binding.cause());
         }
         return binding.channel();
     }
