@@ -35,6 +35,8 @@ struct NodeView {
   3: required bool holding
   /** Hashes of the rings, including earlier ones, for which the node has complete data. */
   4: required list<i64> whole
+  /** A hash of the pending and the current ring together. Nodes of earlier releases do not send it. */
+  5: optional i64 layout
 }
 
 /** An operator's status override. The higher version wins. */

@@ -131,7 +131,7 @@ public final class Cluster implements AutoCloseable {
         local.onExpiry(expiry::accept);
         ownership.start(
                 peers,
-                new StateTransfer(ownership, local, peers, timer, ticker, random),
+                new StateTransfer(ownership::view, local, peers, timer, ticker, random),
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
         pauses.start();
         overrides.start();

@@ -71,13 +71,13 @@ public final class StateTransfer {
 
     /** @param random jitters retries */
     public StateTransfer(
-            Ownership ownership,
+            Supplier<ClusterView> latestView,
             LocalStore local,
             Replicas peers,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
-        this.latestView = ownership::view;
+        this.latestView = latestView;
         this.local = local;
         this.peers = peers;
         this.timer = timer;

@@ -56,6 +56,7 @@ public final class ClusterView {
     private final Set<Ring> writeRings;
     private final List<ListableRing> listableRings;
     private final long hash;
+    private final long layout;
     private final boolean hasJoiningMembers;
     private final Digests digests;
 
@@ -159,6 +160,7 @@ public final class ClusterView {
                 .toList();
         this.all = List.copyOf(all);
         this.hash = hashOf(pendingRing);
+        this.layout = hashOf(hash, currentRing);
         this.hasJoiningMembers = joining;
         this.digests = before != null && pendingRing.equals(previousPending)
                 ? before.digests
@@ -167,7 +169,11 @@ public final class ClusterView {
 
     /** Returns the hash that identifies a ring in messages between nodes. */
     public static long hashOf(Ring ring) {
-        long sum = 0;
+        return hashOf(0, ring);
+    }
+
+    private static long hashOf(long seed, Ring ring) {
+        long sum = seed;
         for (RingMember member : ring.members()) {
             sum = ContentHash.mixed(sum, ContentHash.of(member.id()));
             sum = ContentHash.mixed(sum, ContentHash.of(member.zone().orElse("")));
@@ -239,13 +245,7 @@ public final class ClusterView {
 
     /** Returns a hash of both the pending and the current ring. */
     public long layout() {
-        long sum = hash;
-        for (RingMember member : current.ring().members()) {
-            sum = ContentHash.mixed(sum, ContentHash.of(member.id()));
-            sum = ContentHash.mixed(sum, ContentHash.of(member.zone().orElse("")));
-            sum = ContentHash.mixed(sum, member.weight());
-        }
-        return sum;
+        return layout;
     }
 
     public int replicas() {
@@ -258,11 +258,6 @@ public final class ClusterView {
 
     public Ring pendingRing() {
         return pending.ring();
-    }
-
-    /** Returns the placements that state transfer must cover: the pending and the current one. */
-    public List<Placement> transferPlacements() {
-        return current == pending ? List.of(pending) : List.of(pending, current);
     }
 
     /** Returns true if any reachable member is still bootstrapping. */

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Maps requests and responses between nodes to and from their Thrift types. See {@link WireChange} for changes. */
@@ -39,12 +40,19 @@ public final class WirePeer {
     private WirePeer() {}
 
     public static io.tagbahn.thrift.peer.NodeView toWire(ReplicaStatus node) {
-        return new io.tagbahn.thrift.peer.NodeView(
+        io.tagbahn.thrift.peer.NodeView wire = new io.tagbahn.thrift.peer.NodeView(
                 node.ring(), node.bootstrapped(), node.selfPreserving(), node.completeRings());
+        node.layout().ifPresent(wire::setLayout);
+        return wire;
     }
 
     public static ReplicaStatus fromWire(io.tagbahn.thrift.peer.NodeView wire) {
-        return new ReplicaStatus(wire.getRing(), wire.isFilled(), wire.isHolding(), wire.getWhole());
+        return new ReplicaStatus(
+                wire.getRing(),
+                wire.isFilled(),
+                wire.isHolding(),
+                wire.getWhole(),
+                wire.isSetLayout() ? OptionalLong.of(wire.getLayout()) : OptionalLong.empty());
     }
 
     // ------------------------------------------------------------ primary writes
