@@ -543,6 +543,7 @@ test('a node that is not ready, and one that is gone, are told of; what was show
   await page.getByText('No instances are registered.').waitFor({ timeout: 15_000 });
   await go('#/tags');
   await page.getByText('Nothing is registered.').waitFor();
+  await eventually('ontologies loaded', async () => (await node.call('GET', '/v1/ontologies')).status === 200, 60_000);
   await loadCaseStudy();
 });
 
