@@ -17,7 +17,6 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
@@ -118,6 +117,11 @@ public final class OntologyService {
 
     /** Like {@link #put(OntologyPut, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, Condition condition, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of(
+                "ontology",
+                put.iri().value(),
+                "bytes",
+                String.valueOf(put.document().remaining())));
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     Compression.check(put.contentEncoding());
@@ -132,22 +136,13 @@ public final class OntologyService {
                                 Optional.of(DRAFTS_RETRY));
                     }
                     long version = nextVersion(put.iri());
-                    return withCleanup(() -> put(put, condition, format, repository, version, deadlineNanos), () -> {
-                        changing.remove(put.iri(), version);
-                        drafts.release();
-                    });
+                    return withCleanup(
+                            () -> put(put, condition, format, repository, version, details, deadlineNanos), () -> {
+                                changing.remove(put.iri(), version);
+                                drafts.release();
+                            });
                 });
-        return put.dryRun()
-                ? done
-                : guard.audited(
-                        "putOntology",
-                        Map.of(
-                                "ontology",
-                                put.iri().value(),
-                                "bytes",
-                                String.valueOf(put.document().remaining())),
-                        context,
-                        done);
+        return put.dryRun() ? done : guard.audited("putOntology", details, context, done);
     }
 
     /** Starts a change and runs the cleanup after it completes, fails or throws. */
@@ -168,6 +163,7 @@ public final class OntologyService {
             RdfFormat format,
             OntologyRepository repository,
             long version,
+            Map<String, String> details,
             long deadlineNanos) {
         int bytesMax = repository.config().document().bytesMax();
         return repository
@@ -179,7 +175,7 @@ public final class OntologyService {
                         .review(put.dryRun())
                         .thenCompose(review -> put.dryRun()
                                 ? dryRun(draft, review)
-                                : apply(version, condition, draft, review, deadlineNanos)));
+                                : apply(version, condition, draft, review, details, deadlineNanos)));
     }
 
     private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
@@ -193,7 +189,12 @@ public final class OntologyService {
     }
 
     private CompletionStage<OntologyReceipt> apply(
-            long version, Condition condition, OntologyDraft draft, OntologyReview.Review review, long deadlineNanos) {
+            long version,
+            Condition condition,
+            OntologyDraft draft,
+            OntologyReview.Review review,
+            Map<String, String> details,
+            long deadlineNanos) {
         OntologyHead head = new OntologyHead(
                 draft.ontology().iri().value(),
                 version,
@@ -205,9 +206,11 @@ public final class OntologyService {
                 .get()
                 .replicate(head, draft.document(), admission, deadlineNanos)
                 .thenApply(result -> {
+                    AuditEntry.addNodes(details, result);
                     result.requireDurable();
                     List<String> warnings = new ArrayList<>();
                     if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
+                        details.put("superseded", "true");
                         warnings.add("not in effect: superseded by a later change");
                     }
                     if (!result.missing().isEmpty()) {
@@ -273,6 +276,7 @@ public final class OntologyService {
 
     /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<Void> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     // A removal that is not on disk yet may be repeated.
@@ -288,10 +292,13 @@ public final class OntologyService {
                                             new byte[0],
                                             admission(iri, condition, deadlineNanos),
                                             deadlineNanos)
-                                    .thenAccept(BroadcastResult::requireDurable),
+                                    .thenAccept(result -> {
+                                        AuditEntry.addNodes(details, result);
+                                        result.requireDurable();
+                                    }),
                             () -> changing.remove(iri, version));
                 });
-        return guard.audited("removeOntology", Map.of("ontology", iri.value()), context, done);
+        return guard.audited("removeOntology", details, context, done);
     }
 
     private OntologyHead head(Iri iri) {
