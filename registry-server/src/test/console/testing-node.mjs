@@ -35,8 +35,7 @@ export class TestingNode {
     const node = new TestingNode();
     node.folder = await mkdtemp(join(tmpdir(), 'console-test-'));
     node.ports = { rpc: await freePort(), http: await freePort(), dns: await freePort() };
-    // On a slow machine, a cold node would shed the requests that set a test up.
-    node.settings = ['admission.mode=observe', ...settings];
+    node.settings = settings;
     await node.run();
     return node;
   }

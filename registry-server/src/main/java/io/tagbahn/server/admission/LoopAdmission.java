@@ -20,8 +20,8 @@ import java.util.random.RandomGenerator;
  * Within a class, calls are shed at random, so that no connection is favoured.
  *
  * <p>A call that has queued for too long is rejected regardless of the rate. This bounds the queueing delay after a
- * sudden load spike, before the rate is known. A process pause delays calls only once and does not start shedding by
- * itself.
+ * sudden load spike, before the rate is known. Only time in a queue counts ({@link QueueingDelay}), so a process pause
+ * or a cold JVM sheds nothing by itself.
  *
  * <p>Confined to one thread.
  */
@@ -65,6 +65,7 @@ public final class LoopAdmission {
     private final long targetNanos;
     private final LongSupplier idleNanos;
     private final RandomGenerator random;
+    private final QueueingDelay queueing = new QueueingDelay();
 
     private final Map<Criticality, Load> loads = new EnumMap<>(Criticality.class);
     /** Most critical first. */
@@ -123,9 +124,9 @@ public final class LoopAdmission {
     /**
      * Decides whether to admit a call.
      *
-     * @param waited upper bound of the call's queueing delay, in nanoseconds
+     * @param totalWaitNanos upper bound of the time since the call arrived
      */
-    public AdmissionDecision decide(Criticality criticality, long waited, long nowNanos) {
+    public AdmissionDecision decide(Criticality criticality, long totalWaitNanos, long nowNanos) {
         if (!begun) {
             begun = true;
             windowNanos = nowNanos;
@@ -133,6 +134,7 @@ public final class LoopAdmission {
         } else if (nowNanos - windowNanos >= WINDOW_NANOS) {
             closeWindow(nowNanos);
         }
+        long waited = queueing.of(totalWaitNanos, nowNanos, shedding);
         Load of = load(criticality);
         of.offered++;
         calls++;

@@ -138,6 +138,48 @@ final class LoopAdmissionTest {
     }
 
     @Test
+    void callsThatArriveDuringALongPauseAreAllServed() {
+        SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
+        for (int i = 0; i < 3; i++) {
+            loop.run(SECOND, reads(0.01));
+            loop.pause(3 * SECOND);
+        }
+        loop.run(SECOND, reads(0.01));
+        assertThat(share(loop, Criticality.NORMAL)).isEqualTo(1);
+    }
+
+    /** The loop never sleeps, and each wait appears to include the calls of two rounds. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void sequentialCallerIsNeverShedHoweverSlowTheNode(int callsPerRound) {
+        LoopAdmission admission = new LoopAdmission(terms(AdmissionMode.ENFORCE), () -> 0, new SplittableRandom(SEED));
+        SplittableRandom random = new SplittableRandom(SEED);
+        long polledBeforeNanos = 0;
+        long nowNanos = 5 * SECOND;
+        for (int round = 0; round < 1_000; round++) {
+            long polledNanos = nowNanos;
+            for (int call = 0; call < callsPerRound; call++) {
+                Criticality criticality = Criticality.values()[random.nextInt(Criticality.values().length)];
+                assertThat(admission.decide(criticality, nowNanos - polledBeforeNanos, nowNanos))
+                        .as("seed %d, round %d", SEED, round)
+                        .isEqualTo(AdmissionDecision.ADMITTED);
+                nowNanos += 1 + random.nextLong(3 * SECOND >> random.nextInt(12));
+            }
+            polledBeforeNanos = polledNanos;
+        }
+        assertThat(admission.isShedding()).isFalse();
+    }
+
+    @Test
+    void overloadWithSlowCallsIsShedToo() {
+        long callNanos = Duration.ofMillis(25).toNanos();
+        SimulatedLoop loop =
+                new SimulatedLoop(terms(AdmissionMode.ENFORCE), SEED, callNanos, REFUSAL_NANOS, 2 * SECOND);
+        loop.run(20 * SECOND, Map.of(Criticality.NORMAL, 5.0 * SECOND / callNanos));
+        assertThat(loop.tally(Criticality.NORMAL).inTime).isGreaterThan((int) (0.95 * 20 * SECOND / callNanos));
+    }
+
+    @Test
     void everyConnectionGetsItsShare() {
         SimulatedLoop loop = loop(AdmissionMode.ENFORCE);
         loop.run(10 * SECOND, reads(5));
@@ -181,8 +223,8 @@ final class LoopAdmissionTest {
     @Test
     void fewLongDelayedCallsDoNotCauseShedding() {
         LoopAdmission admission = new LoopAdmission(terms(AdmissionMode.ENFORCE), () -> 0, new SplittableRandom(SEED));
-        for (int call = 0; call < CAPACITY; call++) {
-            boolean old = call % 50 == 0;
+        for (int call = 0; call < 2 * CAPACITY; call++) {
+            boolean old = call > CAPACITY && call % 50 == 0;
             assertThat(admission.decide(Criticality.NORMAL, old ? 10 * SECOND : 0, (long) (call * ANSWER_NANOS)))
                     .isEqualTo(old ? AdmissionDecision.LATE : AdmissionDecision.ADMITTED);
         }

@@ -48,6 +48,20 @@ final class DnsAdmissionTest {
         return by.admits(SENDER, nowNanos - waitedNanos, nowNanos);
     }
 
+    /** Serves queries back to back for 400 ms, so that a query that arrived meanwhile has waited in a queue. */
+    private void keepBusy(DnsAdmission busy) {
+        for (int i = 0; i < 400; i++) {
+            nowNanos += MILLI;
+            assertThat(admits(busy, 0)).isTrue();
+        }
+        asked.clear();
+    }
+
+    @Test
+    void loneQueryIsAnsweredHoweverLongItWaited() {
+        assertThat(admits(gate, 5_000 * MILLI)).isTrue();
+    }
+
     @Test
     void queryHasLookupCriticalityAndIsAttributedToItsSourceAddress() {
         assertThat(admits(gate, 0)).isTrue();
@@ -58,6 +72,7 @@ final class DnsAdmissionTest {
 
     @Test
     void delayedQueryIsShedWithoutUsingQuota() {
+        keepBusy(gate);
         assertThat(admits(gate, 199 * MILLI)).isTrue();
         assertThat(admits(gate, 201 * MILLI)).isFalse();
         assertThat(asked).hasSize(1);
@@ -90,9 +105,10 @@ final class DnsAdmissionTest {
 
     @Test
     void observeAndOffModesAnswerEveryQuery() {
-        hasQuota = false;
         AdmissionController observing = front(AdmissionMode.OBSERVE);
         DnsAdmission observed = gate(observing);
+        keepBusy(observed);
+        hasQuota = false;
         assertThat(admits(observed, 300 * MILLI)).isTrue();
         assertThat(observing.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
                 .isEqualTo(1);

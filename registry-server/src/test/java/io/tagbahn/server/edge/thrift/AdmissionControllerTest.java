@@ -60,6 +60,14 @@ final class AdmissionControllerTest {
         }
     }
 
+    /** Serves calls back to back for 3 s, so that a call that arrived meanwhile has waited in a queue. */
+    private void keepBusy(AdmissionHook.PerLoop on) {
+        for (int i = 0; i < 3_000; i++) {
+            nowNanos += MILLI;
+            assertThat(on.reject("tagDiscover", 0, nowNanos)).isEmpty();
+        }
+    }
+
     private static Overloaded error(Optional<? extends TSerializable> refusal) {
         TSerializable answer = ((EncodedResponse) refusal.orElseThrow()).result();
         if (answer instanceof Discovery.heartbeat_result result) {
@@ -78,6 +86,7 @@ final class AdmissionControllerTest {
 
     @Test
     void delayedCallIsShedWithItsMethodsDeclaredError() {
+        keepBusy(door);
         assertThat(door.reject("tagDiscover", 199 * MILLI, nowNanos)).isEmpty();
         assertThat(error(door.reject("tagDiscover", 201 * MILLI, nowNanos)).signal())
                 .isEqualTo(Signal.RETRY_AFTER);
@@ -97,6 +106,7 @@ final class AdmissionControllerTest {
 
     @Test
     void callersAreRedirectedIfOtherNodesHaveCapacityAndOtherwiseWait() {
+        keepBusy(door);
         othersHaveRoom = true;
         Overloaded elsewhere = error(door.reject("tagDiscover", 300 * MILLI, nowNanos));
         assertThat(elsewhere.signal()).isEqualTo(Signal.TRY_ELSEWHERE);
@@ -137,6 +147,7 @@ final class AdmissionControllerTest {
     void observeModeAdmitsEverythingAndCountsWouldBeRejections() {
         AdmissionController observing = front(AdmissionMode.OBSERVE);
         AdmissionHook.PerLoop looking = new ThriftAdmission(observing).forLoop(new LoopTimes(() -> nowNanos));
+        keepBusy(looking);
         assertThat(looking.reject("tagDiscover", 300 * MILLI, nowNanos)).isEmpty();
         assertThat(observing.counts().counted(AdmissionDecision.LATE, Criticality.NORMAL))
                 .isEqualTo(1);
@@ -248,6 +259,7 @@ final class AdmissionControllerTest {
 
     @Test
     void nodeIsBusyForASecondAfterShedding() {
+        keepBusy(door);
         assertThat(front.isBusy()).isFalse();
         assertThat(door.reject("tagDiscover", 300 * MILLI, nowNanos)).isPresent();
         assertThat(front.isBusy()).isTrue();
