@@ -579,6 +579,8 @@ struct NodeStatus {
   6: required i64 instances
   7: required string ontologyVersion
   8: required i64 uptimeMillis
+  /** Absent until the cluster holds data and its nodes have agreed on an id, and for callers without READ. */
+  9: optional string clusterId
 }
 
 /**

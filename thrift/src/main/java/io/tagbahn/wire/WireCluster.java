@@ -10,6 +10,7 @@ import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.thrift.MemberInfo;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** Maps members and node status to and from their Thrift types. */
@@ -43,7 +44,7 @@ public final class WireCluster {
     }
 
     public static io.tagbahn.thrift.NodeStatus toWire(NodeStatus status) {
-        return new io.tagbahn.thrift.NodeStatus(
+        io.tagbahn.thrift.NodeStatus wire = new io.tagbahn.thrift.NodeStatus(
                 status.id(),
                 status.version(),
                 status.ready(),
@@ -52,6 +53,8 @@ public final class WireCluster {
                 status.instances(),
                 status.ontologyVersion(),
                 status.uptime().toMillis());
+        status.clusterId().ifPresent(wire::setClusterId);
+        return wire;
     }
 
     public static NodeStatus fromWire(io.tagbahn.thrift.NodeStatus wire) {
@@ -63,7 +66,8 @@ public final class WireCluster {
                 wire.getTags(),
                 wire.getInstances(),
                 wire.getOntologyVersion(),
-                Duration.ofMillis(wire.getUptimeMillis()));
+                Duration.ofMillis(wire.getUptimeMillis()),
+                Optional.ofNullable(wire.getClusterId()));
     }
 
     private static io.tagbahn.thrift.MemberState toWire(MemberState state) {

@@ -33,6 +33,7 @@ final class JsonOutput {
         document.addProperty("instances", status.instances());
         document.addProperty("ontologyVersion", status.ontologyVersion());
         document.addProperty("uptimeMillis", status.uptime().toMillis());
+        status.clusterId().ifPresent(id -> document.addProperty("clusterId", id));
         return document;
     }
 

@@ -48,6 +48,7 @@ public final class NodeCommand implements Callable<Integer> {
             out.line("instances  " + shown(status.instances()));
             out.line("ontology   " + (status.ontologyVersion().isEmpty() ? "none" : status.ontologyVersion()));
             out.line("uptime     " + status.uptime().toSeconds() + " s");
+            status.clusterId().ifPresent(id -> out.line("cluster    " + id));
         }
         return status.ready() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
     }

@@ -15,6 +15,7 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.security.PacketCipher;
+import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.NodeRecord;
 import io.tagbahn.server.swim.SwimCounter;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -69,6 +71,7 @@ public final class Gossip implements Membership {
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
+            BooleanSupplier holdsData,
             LongSupplier ticker,
             RandomGenerator random) {
         this.id = self.id();
@@ -93,7 +96,7 @@ public final class Gossip implements Membership {
                     store,
                     streams,
                     seeds,
-                    new DriverListener(evicted),
+                    new DriverListener(evicted, holdsData),
                     loop,
                     notifier,
                     ticker,
@@ -110,6 +113,7 @@ public final class Gossip implements Membership {
      * @param cipher encrypts and decrypts datagrams
      * @param self this node; its peer address must reach the bind address in {@code config}
      * @param evicted run if another live node takes over this node's id
+     * @param holdsData whether this node holds data that must not be merged into another cluster; must not block
      * @throws UncheckedIOException if the port cannot be bound
      */
     public static Gossip start(
@@ -120,9 +124,10 @@ public final class Gossip implements Membership {
             Streams streams,
             SeedLookup seeds,
             Runnable evicted,
+            BooleanSupplier holdsData,
             LongSupplier ticker,
             RandomGenerator random) {
-        Gossip gossip = new Gossip(config, cipher, self, store, streams, seeds, evicted, ticker, random);
+        Gossip gossip = new Gossip(config, cipher, self, store, streams, seeds, evicted, holdsData, ticker, random);
         gossip.driver.start();
         return gossip;
     }
@@ -131,9 +136,16 @@ public final class Gossip implements Membership {
     private final class DriverListener implements MachineDriver.Listener {
 
         private final Runnable evicted;
+        private final BooleanSupplier holdsData;
 
-        DriverListener(Runnable evicted) {
+        DriverListener(Runnable evicted, BooleanSupplier holdsData) {
             this.evicted = evicted;
+            this.holdsData = holdsData;
+        }
+
+        @Override
+        public boolean holdsData() {
+            return holdsData.getAsBoolean();
         }
 
         @Override
@@ -226,6 +238,11 @@ public final class Gossip implements Membership {
             reply.completeExceptionally(new NotReady("the node is stopping", Optional.empty()));
         }
         return reply.whenComplete((bytes, error) -> accepts.decrementAndGet());
+    }
+
+    /** Returns the persistent cluster id; empty until the cluster has held data and agreed on one. */
+    public Optional<ClusterId> clusterId() {
+        return driver.clusterId();
     }
 
     /** Returns a snapshot of the machine's counters. */

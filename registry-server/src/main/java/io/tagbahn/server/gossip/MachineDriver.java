@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.security.PacketCipher;
+import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.MemberView;
 import io.tagbahn.server.swim.NodeRecord;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,9 +39,13 @@ final class MachineDriver {
         void takenForDead();
 
         void evicted(HostPort holder);
+
+        /** Returns whether the node holds data. Polled until it does; must not block. */
+        boolean holdsData();
     }
 
     private static final byte[] NOTHING = {};
+    private static final long SAVE_RETRY_SECONDS = 10;
 
     private static final Logger log = LoggerFactory.getLogger(MachineDriver.class);
 
@@ -64,6 +70,8 @@ final class MachineDriver {
     private long tickAtNanos;
     private boolean lookingUpSeeds;
     private boolean evicted;
+    private boolean dataReported;
+    private volatile Optional<ClusterId> clusterId;
     private boolean peersPersisted;
     private long persistedIncarnation;
 
@@ -93,10 +101,12 @@ final class MachineDriver {
         this.background = background;
         this.ticker = ticker;
         this.addresses = new HostAddresses(background, loop);
+        this.clusterId = store.clusterId();
         this.machine = new SwimMachine(
                 config.swim(),
                 record,
                 store.incarnation() + 1,
+                clusterId,
                 config.seeds(),
                 store.peers(),
                 new SplittableRandom(random.nextLong()),
@@ -116,6 +126,11 @@ final class MachineDriver {
     /** Completes when this node's leave has been gossiped. */
     CompletableFuture<Void> left() {
         return left;
+    }
+
+    /** Returns the persistent cluster id, once there is one. May be called from any thread. */
+    Optional<ClusterId> clusterId() {
+        return clusterId;
     }
 
     void closePort() {
@@ -142,6 +157,7 @@ final class MachineDriver {
     }
 
     void leave() {
+        reportData();
         execute(machine.leaveCluster(ticker.getAsLong()), null);
         if (evicted) {
             left.complete(null); // an evicted node has no leave to announce
@@ -158,7 +174,15 @@ final class MachineDriver {
 
     private void tick() {
         tick = null;
+        reportData();
         execute(machine.tick(ticker.getAsLong()), null);
+    }
+
+    private void reportData() {
+        if (!dataReported && listener.holdsData()) {
+            dataReported = true;
+            execute(machine.dataStored(ticker.getAsLong()), null);
+        }
     }
 
     private void scheduleTick() {
@@ -234,6 +258,9 @@ final class MachineDriver {
             findSeeds(resolve.seeds());
         } else if (effect instanceof Effect.PersistIncarnation persist) {
             persistIncarnation(persist.incarnation());
+        } else if (effect instanceof Effect.PersistClusterId persist) {
+            persistClusterId(persist.id());
+            clusterId = Optional.of(persist.id());
         } else if (effect instanceof Effect.PersistPeers persist) {
             background.execute(() -> store.savePeers(persist.peers()));
         } else if (effect instanceof Effect.Joined alone) {
@@ -262,7 +289,7 @@ final class MachineDriver {
                     "member {} at {} {}",
                     id,
                     address,
-                    alone ? "started a new cluster" : "joined a cluster of " + machine.liveMembers());
+                    alone ? "is the only member of its cluster" : "joined a cluster of " + machine.liveMembers());
             publishMembers();
             joined.complete(null);
         }
@@ -272,6 +299,13 @@ final class MachineDriver {
         if (incarnation > persistedIncarnation) {
             persistedIncarnation = incarnation + INCARNATIONS_AHEAD;
             store.saveIncarnation(persistedIncarnation);
+        }
+    }
+
+    private void persistClusterId(ClusterId latest) {
+        if (!store.saveClusterId(latest)) {
+            ScheduledFuture<?> unused = loop.schedule(
+                    () -> clusterId.ifPresent(this::persistClusterId), SAVE_RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -292,13 +326,14 @@ final class MachineDriver {
     }
 
     private void ended(long stream, byte @Nullable [] reply, @Nullable Throwable error) {
-        if (!open.containsKey(stream)) {
+        HostPort from = open.get(stream);
+        if (from == null) {
             return; // the machine has already closed the stream
         }
         if (error != null || reply == null || reply.length == 0) {
             failed(stream, isRefusal(error) ? StreamFailure.REFUSED : StreamFailure.OTHER);
         } else {
-            execute(machine.answered(stream, reply, ticker.getAsLong()), null);
+            execute(machine.answered(stream, from, reply, ticker.getAsLong()), null);
             open.remove(stream);
         }
     }
@@ -333,7 +368,7 @@ final class MachineDriver {
             try {
                 loop.execute(() -> {
                     lookingUpSeeds = false;
-                    execute(machine.seedsResolved(error == null ? found : List.of(), ticker.getAsLong()), null);
+                    execute(machine.seedsResolved(error == null ? found : Map.of(), ticker.getAsLong()), null);
                 });
             } catch (RejectedExecutionException e) {
                 log.debug("gossip has stopped; dropping resolved seeds");

@@ -2,7 +2,9 @@
 package io.tagbahn.server.gossip;
 
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.swim.ClusterId;
 import java.util.List;
+import java.util.Optional;
 
 /** Persists the membership state that must survive a restart. */
 public interface MembershipStore {
@@ -12,6 +14,12 @@ public interface MembershipStore {
 
     /** Persists the incarnation and returns once it is written. */
     void saveIncarnation(long incarnation);
+
+    /** Returns the persisted cluster id; empty if this node has not been in a cluster with data. */
+    Optional<ClusterId> clusterId();
+
+    /** Persists the cluster id, and returns false if that failed. */
+    boolean saveClusterId(ClusterId id);
 
     /** Returns the last known gossip addresses of other members. */
     List<HostPort> peers();

@@ -3,6 +3,7 @@ package io.tagbahn.server.gossip;
 
 import io.tagbahn.model.HostPort;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Resolves the public addresses of seeds to their gossip addresses. */
@@ -10,10 +11,10 @@ import java.util.concurrent.CompletionStage;
 public interface SeedLookup {
 
     /**
-     * Queries all seeds.
+     * Queries seeds.
      *
      * @param seeds public addresses, as {@code HOST:PORT}
-     * @return the gossip addresses of the seeds that responded; never fails
+     * @return the gossip addresses of the seeds that responded, by seed; never fails
      */
-    CompletionStage<List<HostPort>> find(List<String> seeds);
+    CompletionStage<Map<String, HostPort>> find(List<String> seeds);
 }

@@ -36,7 +36,6 @@ import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.inference.LocalMatcher;
-import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.MemberFiles;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
@@ -46,6 +45,7 @@ import io.tagbahn.server.watch.WatchHub;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -73,9 +73,6 @@ record ClusterStartup(
 
     private static final Logger log = LoggerFactory.getLogger(ClusterStartup.class);
 
-    private static final String INCARNATION = "incarnation";
-    private static final String PEERS = "peers";
-
     private static final String STANDALONE_REASON =
             "the node requires tokens or listens on a non-loopback address, and its cluster port would "
                     + "be unauthenticated. Set cluster.keys-dir ('tagbahn keys init' creates the keys), or set "
@@ -91,7 +88,7 @@ record ClusterStartup(
      */
     void join(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
         Node.Sources sources = resources.sources();
-        Membership membership = membership(joining);
+        Membership membership = membership(joining, () -> holdsData(store, engine));
         ThreadScheduler timer =
                 opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
         RpcClientConfig links = links();
@@ -219,7 +216,14 @@ record ClusterStartup(
 
     // ------------------------------------------------------------ membership
 
-    private Membership membership(Optional<Node.Joining> joining) {
+    private boolean holdsData(LocalStore store, InferenceEngine engine) {
+        return store.instanceCount() > 0
+                || store.entryCount() > 0
+                || !engine.repository().active().heads().isEmpty()
+                || resources.access().tokens().current().size() > 0;
+    }
+
+    private Membership membership(Optional<Node.Joining> joining, BooleanSupplier holdsData) {
         NodeConfig config = resources.config();
         if (joining.isEmpty()
                 && !MemberPort.isAllowed(config, resources.access().access().mode())) {
@@ -233,7 +237,6 @@ record ClusterStartup(
                     config, resources.keys(), loops, MemberPort.listen(config).socketAddress(), methods));
             return joining.get().join(self(at(server.address().getPort())));
         }
-        DataDirectory directory = resources.directory();
         MemberPort opening = opened.add(MemberPort.open(
                 config,
                 resources.keys(),
@@ -241,8 +244,9 @@ record ClusterStartup(
                 loops,
                 methods,
                 port -> self(at(port)),
-                new MemberFiles(directory.file(INCARNATION), directory.file(PEERS)),
+                new MemberFiles(resources.directory()),
                 evicted,
+                holdsData,
                 resources.sources()));
         joined.listening(opening);
         opening.awaitJoined();

@@ -81,6 +81,10 @@ final class Joined {
         return state.memberPort();
     }
 
+    Optional<String> clusterId() {
+        return state.memberPort().flatMap(port -> port.gossip().clusterId()).map(Object::toString);
+    }
+
     Optional<Cluster> presentCluster() {
         return state.parts().map(ClusterParts::cluster);
     }

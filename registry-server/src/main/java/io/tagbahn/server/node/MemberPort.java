@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -122,6 +123,7 @@ final class MemberPort implements AutoCloseable {
      * @param methods served to other nodes
      * @param selfAt describes this node, given the bound port
      * @param evicted runs if another live node takes over this node's id
+     * @param holdsData see {@link Gossip#start}
      * @throws UncheckedIOException if the port cannot be bound
      */
     static MemberPort open(
@@ -133,6 +135,7 @@ final class MemberPort implements AutoCloseable {
             IntFunction<ClusterMember> selfAt,
             MembershipStore membershipStore,
             Runnable evicted,
+            BooleanSupplier holdsData,
             Node.Sources sources) {
         InetSocketAddress listen = listen(config).socketAddress();
         for (int attempt = 1; ; attempt++) {
@@ -167,6 +170,7 @@ final class MemberPort implements AutoCloseable {
                         others,
                         others,
                         evicted,
+                        holdsData,
                         sources.ticker(),
                         sources.random());
                 others.onRejection(gossip::refused);

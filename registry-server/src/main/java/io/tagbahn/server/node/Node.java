@@ -152,7 +152,7 @@ public final class Node implements AutoCloseable {
             store.start();
             this.guard = new RequestGuard(access.access(), inference::closure, id, sources.ticker());
             NodeInfo info =
-                    new NodeInfo(id, version(), startedNanos, config.cluster().replicas());
+                    new NodeInfo(id, version(), startedNanos, config.cluster().replicas(), joined::clusterId);
             this.services = services(store, info, config.limits().service(), sources);
             Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),

@@ -347,7 +347,8 @@ public final class RegistryService {
                 store.entryCount(),
                 store.instanceCount(),
                 up ? closures.get().version() : "none",
-                Duration.ofNanos(ticker.getAsLong() - node.startedNanos()));
+                Duration.ofNanos(ticker.getAsLong() - node.startedNanos()),
+                node.clusterId().get());
     }
 
     /** Returns the node's status for a remote caller. Counts are -1 if the caller lacks the read scope. */

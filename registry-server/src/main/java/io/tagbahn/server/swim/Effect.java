@@ -40,6 +40,9 @@ public sealed interface Effect {
      */
     record PersistPeers(List<HostPort> peers) implements Effect {}
 
+    /** Persist the cluster id, replacing an earlier one. A restart must begin with it. */
+    record PersistClusterId(ClusterId id) implements Effect {}
+
     /**
      * A member changed.
      *

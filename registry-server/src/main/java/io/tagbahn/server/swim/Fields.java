@@ -116,6 +116,11 @@ final class Fields {
         return part;
     }
 
+    /** Returns whether the byte string field is present. */
+    boolean hasPart(int tag) {
+        return parts[tag] != null;
+    }
+
     String id(int tag) throws BadMessage {
         return checkedId(part(tag).restAsText(CodecLimits.ID_BYTES_MAX));
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param interval time between rounds that probe dead members
  * @param probes dead members probed per round, in rotation
- * @param seedInterval time between seed lookups; a member that is alone looks them up six times as often
+ * @param seedInterval time between lookups of all seeds; those that are not live members are looked up more often
  * @param shown how long dead and departed members stay in the member list
  * @param remembered how long they are remembered, so that stale gossip cannot revive them and dead ones are still
  *     probed

@@ -3,9 +3,11 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.HostPort;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -42,15 +44,14 @@ final class Joiner {
     Joiner(
             JoinConfig config,
             LocalMember self,
-            List<String> seeds,
-            List<HostPort> remembered,
+            Contacts contacts,
             Outbox outbox,
             PendingWork pending,
             RandomGenerator random) {
         this.config = config;
         this.self = self;
-        this.seeds = List.copyOf(seeds);
-        this.remembered = List.copyOf(remembered);
+        this.seeds = contacts.seeds();
+        this.remembered = contacts.remembered();
         this.outbox = outbox;
         this.pending = pending;
         this.random = random;
@@ -72,20 +73,20 @@ final class Joiner {
         }
     }
 
-    void seedsResolved(List<HostPort> addresses, long nowNanos) {
+    void seedsResolved(Map<String, HostPort> addresses, long nowNanos) {
         if (!self.joining()) {
             return;
         }
         boolean first = candidates.isEmpty();
-        candidates(addresses);
-        if (candidates.isEmpty() && addresses.contains(self.node().gossip())) {
-            startAlone(); // The only seed is this node itself.
+        candidates(addresses.values());
+        if (candidates.isEmpty() && addresses.keySet().containsAll(seeds)) {
+            startAlone(); // Every seed is this node itself. A silent seed might already have a cluster.
         } else if (first && !candidates.isEmpty()) {
             nextNanos = nowNanos;
         }
     }
 
-    private void candidates(List<HostPort> addresses) {
+    private void candidates(Collection<HostPort> addresses) {
         Set<HostPort> all = new LinkedHashSet<>(addresses);
         all.addAll(remembered);
         all.remove(self.node().gossip());
@@ -106,7 +107,7 @@ final class Joiner {
         tryNext(address);
     }
 
-    /** Records that an address refused the connection. An address that merely times out is retried instead. */
+    /** Records that an address refused the connection or has another cluster. One that times out is retried instead. */
     void onRefused(HostPort address) {
         if (self.joining()) {
             tryNext(address);
@@ -138,10 +139,7 @@ final class Joiner {
             return;
         }
         if (nowNanos >= aloneAtNanos) {
-            log.warn(
-                    "member {} reached no other node within {}; starting a new cluster",
-                    self.id(),
-                    config.aloneAfter());
+            log.warn("member {} found no other member within {}; starting alone", self.id(), config.aloneAfter());
             startAlone();
             return;
         }

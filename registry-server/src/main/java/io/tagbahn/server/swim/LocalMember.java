@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
-/** This node's own record, incarnation and membership phase. */
+import java.util.Optional;
+
+/** This node's own record, incarnation, cluster id and membership phase. */
 final class LocalMember {
 
     enum Phase {
@@ -16,12 +18,27 @@ final class LocalMember {
 
     private NodeRecord node;
     private long incarnation;
+    private ClusterStamp stamp;
     private Phase phase = Phase.JOINING;
 
-    LocalMember(NodeRecord node, long incarnation) {
+    LocalMember(NodeRecord node, long incarnation, Optional<ClusterId> persisted) {
         Validation.range("incarnation", incarnation, 0, CodecLimits.INCARNATION_MAX);
         this.node = node;
         this.incarnation = incarnation;
+        // The run is a fresh random number, which is all that a proposal needs to be.
+        this.stamp = new ClusterStamp(
+                persisted.orElse(new ClusterId(node.run())),
+                persisted.isPresent() ? ClusterStamp.Stage.ESTABLISHED : ClusterStamp.Stage.PROPOSED,
+                true);
+    }
+
+    /** Returns the stamp for messages to members. */
+    ClusterStamp stamp() {
+        return stamp;
+    }
+
+    void stamp(ClusterId id, ClusterStamp.Stage stage) {
+        stamp = new ClusterStamp(id, stage, true);
     }
 
     String id() {

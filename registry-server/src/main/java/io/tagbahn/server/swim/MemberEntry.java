@@ -3,6 +3,7 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** This node's state for another member; owned by {@link MemberTable}. */
@@ -22,6 +23,9 @@ final class MemberEntry {
 
     /** Whether the member is only remembered and no longer appears in the member list. */
     boolean forgotten;
+
+    /** The cluster id in the member's latest message; empty if it has sent none or runs an older release. */
+    Optional<ClusterId> clusterId = Optional.empty();
 
     /** Index in the table's list of live members; -1 if it is not live. */
     int liveIndex = -1;

@@ -2,11 +2,17 @@
 package io.tagbahn.server.swim;
 
 import java.util.List;
+import java.util.Optional;
 
 /** A decoded datagram. */
-record Packet(String cluster, String sender, List<Message> messages) {
+record Packet(String cluster, String sender, Optional<ClusterStamp> stamp, List<Message> messages) {
 
     Packet {
         messages = List.copyOf(messages);
+    }
+
+    /** Creates a packet from a release without cluster ids. */
+    Packet(String cluster, String sender, List<Message> messages) {
+        this(cluster, sender, Optional.empty(), messages);
     }
 }

@@ -25,11 +25,17 @@ final class PacketCodec {
     private static final int SUSPECT = 6;
     private static final int DEAD = 7;
     private static final int LEFT = 8;
+    private static final int STAMP = 9;
 
     private PacketCodec() {}
 
     static byte[] header(String cluster, String sender) {
         return new WireWriter().octet(VERSION).text(cluster).text(sender).bytes();
+    }
+
+    /** Encodes a stamp like a message, so that older releases skip it. */
+    static byte[] encode(ClusterStamp stamp) {
+        return new WireWriter().octet(STAMP).slice(stamp.encode()).bytes();
     }
 
     /** Encodes one message for a datagram. */
@@ -88,13 +94,19 @@ final class PacketCodec {
         String cluster = in.slice().restAsText(CodecLimits.CLUSTER_BYTES_MAX);
         String sender = Fields.checkedId(in.slice().restAsText(CodecLimits.ID_BYTES_MAX));
         List<Message> messages = new ArrayList<>();
+        Optional<ClusterStamp> stamp = Optional.empty();
         for (int count = 0; in.hasMore(); count++) {
             if (count == CodecLimits.MESSAGES_MAX) {
                 throw new BadMessage("more than " + CodecLimits.MESSAGES_MAX + " messages");
             }
-            message(in.octet(), in.slice()).ifPresent(messages::add);
+            int kind = in.octet();
+            if (kind == STAMP) {
+                stamp = Optional.of(ClusterStamp.decode(in.slice()));
+            } else {
+                message(kind, in.slice()).ifPresent(messages::add);
+            }
         }
-        return new Packet(cluster, sender, messages);
+        return new Packet(cluster, sender, stamp, messages);
     }
 
     private static Optional<Message> message(int kind, WireReader in) throws BadMessage {

@@ -4,8 +4,10 @@ package io.tagbahn.server.swim;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Heals partitions by probing dead members in rotation and contacting the seeds again. Also discards dead members after
@@ -13,8 +15,11 @@ import java.util.random.RandomGenerator;
  */
 final class PartitionHealer {
 
-    /** A member that is alone looks up the seeds this many times as often. */
-    private static final int ALONE_SPEEDUP = 6;
+    /**
+     * Longest delay between two lookups of a missing seed, per live member, so that the whole cluster tries about four
+     * times a second. A seed that restarts without its disk answers as an empty cluster until it is found.
+     */
+    private static final long MISSING_SEED_NANOS = 500_000_000L;
 
     private static final int PERSISTED_PEERS_MAX = 64;
     private static final long PERSIST_INTERVAL_NANOS = 1_000_000_000L;
@@ -25,12 +30,13 @@ final class PartitionHealer {
     private final MembershipRules rules;
     private final Outbox outbox;
     private final PendingWork pending;
-    private final List<String> seeds;
+    private final Contacts contacts;
     private final RandomGenerator random;
     private int nextDead;
     private long peersVersion;
     private long probeAtNanos = Long.MAX_VALUE;
     private long seedsAtNanos = Long.MAX_VALUE;
+    private long missingSeedsAtNanos;
     private long peersAtNanos = Long.MAX_VALUE;
 
     PartitionHealer(
@@ -40,7 +46,7 @@ final class PartitionHealer {
             MembershipRules rules,
             Outbox outbox,
             PendingWork pending,
-            List<String> seeds,
+            Contacts contacts,
             RandomGenerator random) {
         this.config = config;
         this.self = self;
@@ -48,13 +54,13 @@ final class PartitionHealer {
         this.rules = rules;
         this.outbox = outbox;
         this.pending = pending;
-        this.seeds = List.copyOf(seeds);
+        this.contacts = contacts;
         this.random = random;
     }
 
     void begin(long nowNanos) {
         probeAtNanos = nowNanos + random.nextLong(config.interval().toNanos());
-        seedsAtNanos = nowNanos + config.seedInterval().toNanos() / ALONE_SPEEDUP;
+        seedsAtNanos = nowNanos + config.seedInterval().toNanos();
         peersAtNanos = nowNanos + PERSIST_INTERVAL_NANOS;
     }
 
@@ -65,11 +71,14 @@ final class PartitionHealer {
             probeDead();
         }
         if (nowNanos >= seedsAtNanos) {
-            long interval = config.seedInterval().toNanos() / (table.liveCount() == 0 ? ALONE_SPEEDUP : 1);
+            long interval = config.seedInterval().toNanos();
             seedsAtNanos = nowNanos + interval / 2 + random.nextLong(interval / 2);
-            if (!seeds.isEmpty()) {
-                outbox.add(new Effect.ResolveSeeds(seeds));
-            }
+            resolve(contacts.seeds());
+        }
+        if (nowNanos >= missingSeedsAtNanos && !self.joining() && resolve(contacts.missingSeeds())) {
+            long delayMax = Math.min(
+                    MISSING_SEED_NANOS * rules.members(), config.seedInterval().toNanos());
+            missingSeedsAtNanos = nowNanos + random.nextLong(delayMax);
         }
         // Persist the first peers at once. A node that is killed before it has saved any would start a new cluster on
         // restart.
@@ -77,6 +86,14 @@ final class PartitionHealer {
             peersAtNanos = nowNanos + PERSIST_INTERVAL_NANOS;
             persistPeers();
         }
+    }
+
+    /** Looks up seeds, and returns whether there were any. */
+    private boolean resolve(List<String> seeds) {
+        if (!seeds.isEmpty()) {
+            outbox.add(new Effect.ResolveSeeds(seeds));
+        }
+        return !seeds.isEmpty();
     }
 
     private void forget(long nowNanos) {
@@ -108,10 +125,9 @@ final class PartitionHealer {
     }
 
     /** Starts an exchange with a seed that is not a live member, as it may be on the other side of a partition. */
-    void seedsResolved(List<HostPort> addresses) {
+    void seedsResolved(Collection<HostPort> addresses) {
         List<HostPort> unknown = new ArrayList<>(addresses);
-        unknown.removeIf(address ->
-                address.equals(self.node().gossip()) || table.liveAt(address).isPresent());
+        unknown.removeIf(contacts::isLive);
         if (!unknown.isEmpty()) {
             pending.exchange(unknown.get(random.nextInt(unknown.size())));
         }
@@ -124,12 +140,13 @@ final class PartitionHealer {
         peersVersion = rules.version();
         List<MemberEntry> peers = new ArrayList<>(table.live());
         Shuffle.shuffle(peers, random);
-        outbox.add(new Effect.PersistPeers(peers.stream()
-                .limit(PERSISTED_PEERS_MAX)
-                .map(MemberEntry::address)
-                .toList()));
+        // Lost seeds are included so that, after a restart, this node still knows them as former members.
+        Stream<HostPort> live = peers.stream().limit(PERSISTED_PEERS_MAX).map(MemberEntry::address);
+        outbox.add(new Effect.PersistPeers(
+                Stream.concat(live, contacts.lostSeeds().stream()).toList()));
     }
 
+    /** Missing seeds need no timer: the failure detector causes a tick in every probe interval. */
     long nextNanos() {
         return Math.min(probeAtNanos, Math.min(seedsAtNanos, peersAtNanos));
     }

@@ -36,6 +36,7 @@ final class PushPull {
     private final Outbox outbox;
     private final PendingWork pending;
     private final Joiner joiner;
+    private final Contacts contacts;
     private final RandomGenerator random;
     private final Counters counters;
     private final Map<Long, Exchange> inFlight = new LinkedHashMap<>();
@@ -49,6 +50,7 @@ final class PushPull {
             Outbox outbox,
             PendingWork pending,
             Joiner joiner,
+            Contacts contacts,
             RandomGenerator random,
             Counters counters) {
         this.config = config;
@@ -58,6 +60,7 @@ final class PushPull {
         this.outbox = outbox;
         this.pending = pending;
         this.joiner = joiner;
+        this.contacts = contacts;
         this.random = random;
         this.counters = counters;
     }
@@ -96,7 +99,7 @@ final class PushPull {
         counters.increment(SwimCounter.EXCHANGES);
         StreamMessage.Request request =
                 new StreamMessage.Request(config.cluster(), self.claim(), self.joining(), table.digest(self.claim()));
-        long stream = outbox.open(address, request);
+        long stream = outbox.open(address, request, contacts.wasMember(address));
         inFlight.put(
                 stream,
                 new Exchange(address, nowNanos + config.exchange().timeout().toNanos()));
@@ -222,6 +225,8 @@ final class PushPull {
         } else if (reply instanceof StreamMessage.Taken taken
                 && taken.holder().subject().equals(self.id())) {
             taken(taken, exchange);
+        } else if (reply instanceof StreamMessage.OtherCluster) {
+            pending.exchange(exchange.to()); // This node has adopted the replier's cluster id by now.
         }
         outbox.add(new Effect.CloseStream(stream));
         return true;

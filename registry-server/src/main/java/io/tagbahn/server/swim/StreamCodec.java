@@ -20,6 +20,7 @@ final class StreamCodec {
     private static final int ACK = 7;
     private static final int DEATH_QUERY = 8;
     private static final int DEATH_REPLY = 9;
+    private static final int OTHER_CLUSTER = 10;
 
     private static final int CLUSTER = 1;
     private static final int SELF = 2;
@@ -29,8 +30,19 @@ final class StreamCodec {
     private static final int SENDER = 6;
     private static final int TARGET = 7;
     private static final int DECLARED_DEAD = 8;
+    private static final int STAMP = 9;
+
+    /** A decoded message with its stamp, which is empty if the sender's release has no cluster ids. */
+    record Stamped(StreamMessage message, Optional<ClusterStamp> stamp) {}
 
     private StreamCodec() {}
+
+    static byte[] encode(StreamMessage message, ClusterStamp stamp) {
+        return new WireWriter()
+                .raw(encode(message))
+                .field(STAMP, stamp.encode())
+                .bytes();
+    }
 
     static byte[] encode(StreamMessage message) {
         WireWriter out = new WireWriter().octet(PacketCodec.VERSION);
@@ -62,6 +74,8 @@ final class StreamCodec {
             if (reply.incarnation().isPresent()) {
                 out.field(DECLARED_DEAD, reply.incarnation().getAsLong());
             }
+        } else if (message instanceof StreamMessage.OtherCluster) {
+            out.octet(OTHER_CLUSTER);
         } else {
             throw new IllegalArgumentException("cannot encode " + message);
         }
@@ -76,22 +90,33 @@ final class StreamCodec {
 
     /** Decodes a message; empty if the bytes are malformed. Never throws. */
     static Optional<StreamMessage> decode(byte[] bytes) {
+        return decodeStamped(bytes).map(Stamped::message);
+    }
+
+    /** Like {@link #decode}, and also returns the stamp. */
+    static Optional<Stamped> decodeStamped(byte[] bytes) {
         if (bytes.length > CodecLimits.STREAM_BYTES_MAX) {
             return Optional.empty();
         }
         try {
-            return Optional.of(message(new WireReader(bytes)));
+            return Optional.of(stamped(new WireReader(bytes)));
         } catch (BadMessage | RegistryException e) {
             return Optional.empty();
         }
     }
 
-    private static StreamMessage message(WireReader in) throws BadMessage {
+    private static Stamped stamped(WireReader in) throws BadMessage {
         if (in.octet() != PacketCodec.VERSION) {
             throw new BadMessage("unsupported protocol version");
         }
         int kind = in.octet();
         Fields body = Fields.read(in, ENTRY, CodecLimits.MEMBERS_MAX);
+        return new Stamped(
+                message(kind, body),
+                body.hasPart(STAMP) ? Optional.of(ClusterStamp.decode(body.part(STAMP))) : Optional.empty());
+    }
+
+    private static StreamMessage message(int kind, Fields body) throws BadMessage {
         String cluster = body.part(CLUSTER).restAsText(CodecLimits.CLUSTER_BYTES_MAX);
         boolean joining = body.number(JOINING, 0) != 0;
         return switch (kind) {
@@ -114,6 +139,7 @@ final class StreamCodec {
                         body.has(DECLARED_DEAD)
                                 ? OptionalLong.of(body.incarnation(DECLARED_DEAD))
                                 : OptionalLong.empty());
+            case OTHER_CLUSTER -> new StreamMessage.OtherCluster(cluster);
             default -> throw new BadMessage("unknown stream message kind " + kind);
         };
     }

@@ -42,6 +42,9 @@ sealed interface StreamMessage {
     /** The requester's id belongs to a live member at another address. */
     record Taken(String cluster, Claim.Alive holder, boolean joining) implements StreamMessage {}
 
+    /** The request had another cluster id and was not processed. The stamp on this reply has the replier's id. */
+    record OtherCluster(String cluster) implements StreamMessage {}
+
     /** A ping over a stream, the fallback if datagrams are lost. */
     record StreamPing(String cluster, String sender, String target) implements StreamMessage {}
 

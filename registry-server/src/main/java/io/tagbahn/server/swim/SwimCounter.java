@@ -10,7 +10,7 @@ public enum SwimCounter {
     STREAM_BYTES_SENT,
     /** Malformed messages dropped. */
     BAD_MESSAGES,
-    /** Messages dropped because they name another cluster. */
+    /** Messages dropped because they have another cluster name or id. */
     FOREIGN_MESSAGES,
     PROBES,
     PROBES_INDIRECT,

@@ -41,6 +41,8 @@ public final class SwimMachine {
     private final PushPull pushPull;
     private final Joiner joiner;
     private final PartitionHealer healer;
+    private final Contacts contacts;
+    private final ClusterIdentity identity;
     private final long originNanos;
     private long nowNanos;
     private long wakeNanos = Long.MAX_VALUE;
@@ -52,6 +54,7 @@ public final class SwimMachine {
      * Creates a machine.
      *
      * @param incarnation higher than any known incarnation of an earlier run with this id
+     * @param clusterId the id from the last {@link Effect.PersistClusterId}
      * @param seeds opaque to the machine; passed back in {@link Effect.ResolveSeeds}
      * @param remembered the addresses from the last {@link Effect.PersistPeers}
      * @param random the source for targets and jitter; the machine is deterministic for a given sequence
@@ -61,26 +64,29 @@ public final class SwimMachine {
             SwimConfig config,
             NodeRecord node,
             long incarnation,
+            Optional<ClusterId> clusterId,
             List<String> seeds,
             List<HostPort> remembered,
             RandomGenerator random,
             long originNanos) {
         this.config = config;
         this.originNanos = originNanos;
-        this.self = new LocalMember(node, incarnation);
+        this.self = new LocalMember(node, incarnation, clusterId);
         this.health = new LocalHealth(config.probe().healthMax());
         this.table = new MemberTable(config.heal().rememberedMax(), random);
         this.gossip = new GossipQueue(config.gossip().claimsMax(), counters);
-        this.outbox = new Outbox(config, node.id(), gossip, counters);
+        this.outbox = new Outbox(config, self, gossip, counters);
         this.pending = new PendingWork(config.exchange().pendingMax());
         this.verification = new DeathVerification(config, self, table, outbox);
         this.rules = new MembershipRules(
                 config, self, table, gossip, outbox, health, pending, verification, random, counters);
         this.detector = new FailureDetector(config, self, table, outbox, health, pending, random, counters);
         this.relays = new IndirectProbes(config.probe(), outbox, random);
-        this.joiner = new Joiner(config.join(), self, seeds, remembered, outbox, pending, random);
-        this.pushPull = new PushPull(config, self, table, rules, outbox, pending, joiner, random, counters);
-        this.healer = new PartitionHealer(config.heal(), self, table, rules, outbox, pending, seeds, random);
+        this.contacts = new Contacts(node.gossip(), table, seeds, remembered);
+        this.identity = new ClusterIdentity(self, table, contacts, outbox, pending, counters);
+        this.joiner = new Joiner(config.join(), self, contacts, outbox, pending, random);
+        this.pushPull = new PushPull(config, self, table, rules, outbox, pending, joiner, contacts, random, counters);
+        this.healer = new PartitionHealer(config.heal(), self, table, rules, outbox, pending, contacts, random);
     }
 
     /** Starts the machine. Call once, before any other input. */
@@ -129,10 +135,17 @@ public final class SwimMachine {
             counters.increment(SwimCounter.BAD_MESSAGES);
         } else if (!packet.get().cluster().equals(config.cluster())) {
             counters.increment(SwimCounter.FOREIGN_MESSAGES);
+        } else if (!identity.admits(packet.get().stamp(), from, nowNanos)) {
+            identity.correct(packet.get().stamp(), from);
         } else if (self.phase() != LocalMember.Phase.STOPPED) {
             receive(packet.get(), from);
+            noteClusterId(table.get(packet.get().sender()), packet.get().stamp());
         }
         return flushEffects();
+    }
+
+    private static void noteClusterId(Optional<MemberEntry> sender, Optional<ClusterStamp> stamp) {
+        sender.ifPresent(entry -> entry.clusterId = stamp.map(ClusterStamp::id));
     }
 
     private void receive(Packet packet, HostPort from) {
@@ -193,24 +206,39 @@ public final class SwimMachine {
      */
     public List<Effect> accept(HostPort from, byte[] bytes, long now) {
         advanceClock(now);
-        Optional<StreamMessage> message = decoded(bytes);
-        if (message.isPresent() && self.phase() != LocalMember.Phase.STOPPED) {
-            pushPull.accept(from, message.get(), nowNanos);
+        StreamCodec.Stamped request = decoded(bytes).orElse(null);
+        if (request == null || self.phase() == LocalMember.Phase.STOPPED) {
+            return flushEffects();
+        }
+        if (identity.admits(request.stamp(), from, nowNanos)) {
+            pushPull.accept(from, request.message(), nowNanos);
+            noteClusterId(table.liveAt(from), request.stamp());
+        } else {
+            outbox.reply(new StreamMessage.OtherCluster(config.cluster()));
         }
         return flushEffects();
     }
 
-    /** Handles the reply on a stream opened for {@link Effect.OpenStream}. */
-    public List<Effect> answered(long stream, byte[] reply, long now) {
+    /**
+     * Handles the reply on a stream opened for {@link Effect.OpenStream}.
+     *
+     * @param from the address to which the stream was opened
+     */
+    public List<Effect> answered(long stream, HostPort from, byte[] bytes, long now) {
         advanceClock(now);
-        Optional<StreamMessage> message = decoded(reply);
-        if (message.isEmpty()) {
+        StreamCodec.Stamped reply = decoded(bytes).orElse(null);
+        if (reply == null) {
             fail(stream, StreamFailure.OTHER);
             outbox.add(new Effect.CloseStream(stream));
+        } else if (!identity.admits(reply.stamp(), from, nowNanos)) {
+            identity.correct(reply.stamp(), from);
+            // To this cluster, a node of another one is the same as no process at that address.
+            fail(stream, identity.isForeign(reply.stamp().orElseThrow()) ? StreamFailure.REFUSED : StreamFailure.OTHER);
+            outbox.add(new Effect.CloseStream(stream));
         } else if (self.phase() != LocalMember.Phase.STOPPED && verification.ownsStream(stream)) {
-            verification.answered(stream, message.get(), nowNanos).ifPresent(rules::onDeclaredDead);
-        } else if (self.phase() != LocalMember.Phase.STOPPED && !detector.answered(stream, message.get())) {
-            pushPull.answered(stream, message.get(), nowNanos);
+            verification.answered(stream, reply.message(), nowNanos).ifPresent(rules::onDeclaredDead);
+        } else if (self.phase() != LocalMember.Phase.STOPPED && !detector.answered(stream, reply.message())) {
+            pushPull.answered(stream, reply.message(), nowNanos);
         }
         return flushEffects();
     }
@@ -228,27 +256,35 @@ public final class SwimMachine {
         }
     }
 
-    private Optional<StreamMessage> decoded(byte[] bytes) {
-        Optional<StreamMessage> message = StreamCodec.decode(bytes);
+    private Optional<StreamCodec.Stamped> decoded(byte[] bytes) {
+        Optional<StreamCodec.Stamped> message = StreamCodec.decodeStamped(bytes);
         if (message.isEmpty()) {
             counters.increment(SwimCounter.BAD_MESSAGES);
             return message;
         }
-        if (!message.get().cluster().equals(config.cluster())) {
+        if (!message.get().message().cluster().equals(config.cluster())) {
             counters.increment(SwimCounter.FOREIGN_MESSAGES);
             return Optional.empty();
         }
         return message;
     }
 
-    /** Reports the gossip addresses of the seeds that could be resolved. */
-    public List<Effect> seedsResolved(List<HostPort> addresses, long now) {
+    /** Reports the gossip addresses of the seeds that could be resolved, by seed. */
+    public List<Effect> seedsResolved(Map<String, HostPort> addresses, long now) {
         advanceClock(now);
+        contacts.resolved(addresses);
         if (self.joining()) {
             joiner.seedsResolved(addresses, nowNanos);
         } else if (self.isActive()) {
-            healer.seedsResolved(addresses);
+            healer.seedsResolved(addresses.values());
         }
+        return flushEffects();
+    }
+
+    /** Reports that this node holds data, which is a condition for establishing the cluster id. */
+    public List<Effect> dataStored(long now) {
+        advanceClock(now);
+        identity.onData(nowNanos);
         return flushEffects();
     }
 
@@ -345,6 +381,8 @@ public final class SwimMachine {
     }
 
     private List<Effect> flushEffects() {
+        contacts.update();
+        identity.update(nowNanos);
         wakeNanos = self.phase() == LocalMember.Phase.STOPPED ? Long.MAX_VALUE : Math.max(nowNanos, nextNanos());
         return outbox.flush();
     }

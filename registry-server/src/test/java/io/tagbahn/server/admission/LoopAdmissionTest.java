@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Criticality;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -159,11 +160,11 @@ final class LoopAdmissionTest {
         for (int round = 0; round < 1_000; round++) {
             long polledNanos = nowNanos;
             for (int call = 0; call < callsPerRound; call++) {
-                Criticality criticality = Criticality.values()[random.nextInt(Criticality.values().length)];
+                Criticality criticality = List.of(Criticality.values()).get(random.nextInt(3));
                 assertThat(admission.decide(criticality, nowNanos - polledBeforeNanos, nowNanos))
                         .as("seed %d, round %d", SEED, round)
                         .isEqualTo(AdmissionDecision.ADMITTED);
-                nowNanos += 1 + random.nextLong(3 * SECOND >> random.nextInt(12));
+                nowNanos += 1 + random.nextLong((3 * SECOND) >> random.nextInt(12));
             }
             polledBeforeNanos = polledNanos;
         }

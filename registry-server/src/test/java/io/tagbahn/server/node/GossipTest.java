@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -84,6 +85,62 @@ final class GossipTest {
             }
             nodes.awaitAgreement();
         }
+    }
+
+    @Test
+    void clusterReclaimsAnEmptyNodeAtItsSeedAddressButNotAForeignOne() throws IOException {
+        try (GossipingNodes nodes = new GossipingNodes(folder)) {
+            nodes.start("foreign");
+            String foreignId = registerAndAwaitClusterId(nodes, "foreign");
+            nodes.kill("foreign");
+            nodes.start("a");
+            String seed = nodes.address("a");
+            Map<String, String> anyMemberPort = Map.of("cluster.listen", "127.0.0.1:0");
+            nodes.start("b", seed);
+            nodes.awaitAgreement();
+            String id = registerAndAwaitClusterId(nodes, "b");
+            nodes.kill("a");
+            // A restart establishes the id at once, however young the cluster is.
+            String address = nodes.address("b");
+            nodes.kill("b");
+            nodes.start(
+                    "a",
+                    seed,
+                    Map.of(
+                            "cluster.listen",
+                            "127.0.0.1:0",
+                            "node.data-dir",
+                            folder.resolve("a2").toString()));
+            nodes.start("b", address, Map.of("cluster.listen", "127.0.0.1:0", "cluster.seeds", seed));
+            nodes.awaitAgreement();
+            nodes.kill("a");
+
+            Node foreign = nodes.start("foreign", seed, anyMemberPort);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            nodes.node("b").memberCounts().join().getOrDefault(SwimCounter.FOREIGN_MESSAGES, 0L) > 0);
+            try (TestingCaller caller = nodes.caller("foreign")) {
+                assertThat(GossipingNodes.alive(caller)).containsExactly("foreign");
+            }
+            assertThat(foreign.status().clusterId()).contains(foreignId);
+            nodes.kill("foreign");
+
+            Node empty = nodes.start("empty", seed, anyMemberPort);
+            nodes.awaitAgreement();
+            assertThat(empty.status().clusterId()).contains(id);
+            assertThat(Files.readString(folder.resolve("empty").resolve("cluster-id")))
+                    .isEqualTo(id + "\n");
+        }
+    }
+
+    private static String registerAndAwaitClusterId(GossipingNodes nodes, String node) {
+        assertThat(nodes.node(node).status().clusterId()).isEmpty();
+        try (TestingCaller caller = nodes.caller(node)) {
+            caller.register(instance("i", "books", "10.0.0.1", 80), "urn:x");
+        }
+        return await().atMost(Duration.ofSeconds(30))
+                .until(() -> nodes.node(node).status().clusterId(), Optional::isPresent)
+                .orElseThrow();
     }
 
     @Test
@@ -215,6 +272,7 @@ final class GossipTest {
     void corruptMemberFileDoesNotPreventStartup() throws IOException {
         Files.createDirectories(folder.resolve("a"));
         Files.writeString(folder.resolve("a").resolve("incarnation"), "many\n");
+        Files.writeString(folder.resolve("a").resolve("cluster-id"), "ffffffffffffffff\n");
         Files.writeString(folder.resolve("a").resolve("peers"), "nowhere\n\n:::1\n");
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             nodes.start("a");

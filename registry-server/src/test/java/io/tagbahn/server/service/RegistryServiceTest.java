@@ -68,7 +68,7 @@ class RegistryServiceTest {
             replica,
             () -> cluster,
             meaning::closure,
-            new NodeInfo("n", "1", System.nanoTime(), 1),
+            new NodeInfo("n", "1", System.nanoTime(), 1, Optional::empty),
             LIMITS,
             System::nanoTime);
     private final DiscoveryService discovery = new DiscoveryService(guard, replica, () -> cluster, LIMITS);

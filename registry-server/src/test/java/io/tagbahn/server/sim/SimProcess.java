@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -53,7 +55,8 @@ public final class SimProcess {
             case 1 -> -random.nextLong(1L << 60);
             default -> random.nextLong(1L << 60);
         };
-        this.machine = new SwimMachine(config, node, disk.incarnation + 1, seeds, disk.peers, random, clock());
+        this.machine =
+                new SwimMachine(config, node, disk.incarnation + 1, disk.clusterId, seeds, disk.peers, random, clock());
         network.listen(node.gossip(), this);
     }
 
@@ -144,6 +147,11 @@ public final class SimProcess {
         run(() -> carryOut(machine.announce(metadata, clock())));
     }
 
+    /** Reports that the node holds data, as after a registration. */
+    void storeData() {
+        run(() -> carryOut(machine.dataStored(clock())));
+    }
+
     /** Runs the work now, or on resume. Drops it if the process has ended or the backlog is full. */
     public void run(Runnable work) {
         if (!running) {
@@ -204,11 +212,13 @@ public final class SimProcess {
                                 () -> peer.carryOut(peer.machine.accept(node.gossip(), push.message(), peer.clock()))),
                         () -> {});
             } else if (effect instanceof Effect.ResolveSeeds resolve) {
-                List<HostPort> addresses =
-                        resolve.seeds().stream().map(HostPort::parse).toList();
+                Map<String, HostPort> addresses = new LinkedHashMap<>();
+                resolve.seeds().forEach(seed -> addresses.put(seed, HostPort.parse(seed)));
                 time.after(Duration.ofMillis(1), () -> run(() -> carryOut(machine.seedsResolved(addresses, clock()))));
             } else if (effect instanceof Effect.PersistIncarnation persist) {
                 disk.incarnation = persist.incarnation();
+            } else if (effect instanceof Effect.PersistClusterId persist) {
+                disk.clusterId = Optional.of(persist.id());
             } else if (effect instanceof Effect.PersistPeers persist) {
                 disk.peers = persist.peers();
             } else if (effect instanceof Effect.Changed changed) {
@@ -254,7 +264,8 @@ public final class SimProcess {
                         requester.node.gossip(),
                         peer -> peer.run(() -> {
                             if (peer == requester) {
-                                peer.carryOut(peer.machine.answered(open.stream(), reply.message(), peer.clock()));
+                                peer.carryOut(
+                                        peer.machine.answered(open.stream(), open.to(), reply.message(), peer.clock()));
                             }
                         }),
                         () -> {});

@@ -58,10 +58,16 @@ class CodecTest {
             new StreamMessage.DeathReply("cluster", OptionalLong.of(7)),
             new StreamMessage.DeathReply("cluster", OptionalLong.empty()));
 
+    private static final ClusterStamp STAMP = new ClusterStamp(new ClusterId(300), ClusterStamp.Stage.YOUNG, false);
+
     private static byte[] packet(List<Message> messages) {
         WireWriter out = new WireWriter().raw(PacketCodec.header("cluster", "sender"));
         messages.forEach(message -> out.raw(PacketCodec.encode(message)));
         return out.bytes();
+    }
+
+    private static byte[] stamped(byte[] packet) {
+        return new WireWriter().raw(packet).raw(PacketCodec.encode(STAMP)).bytes();
     }
 
     /** A packet with every datagram message, and every stream message. */
@@ -85,12 +91,26 @@ class CodecTest {
     }
 
     @Test
+    void stampsRoundTripInTheirPinnedEncoding() {
+        assertThat(PacketCodec.encode(STAMP)).asHexString().isEqualTo("090702AC0204020601");
+        assertThat(PacketCodec.decode(stamped(packet(MESSAGES))))
+                .contains(new Packet("cluster", "sender", Optional.of(STAMP), MESSAGES));
+        for (StreamMessage message : STREAM_MESSAGES) {
+            assertThat(StreamCodec.decodeStamped(StreamCodec.encode(message, STAMP)))
+                    .contains(new StreamCodec.Stamped(message, Optional.of(STAMP)));
+        }
+    }
+
+    @Test
     void theLargestClaimFitsTheSmallestPacket() {
         String id = "i".repeat(CodecLimits.ID_BYTES_MAX);
         Locality place = new Locality(Optional.of("n".repeat(255)), Optional.of("z".repeat(255)), Optional.empty());
         NodeRecord node = new NodeRecord(
                 id, NODE.gossip(), NODE.api(), Long.MAX_VALUE, 10_000, place, Map.of("k", "v".repeat(239)));
-        int header = PacketCodec.header("c".repeat(CodecLimits.CLUSTER_BYTES_MAX), id).length;
+        int header = PacketCodec.header("c".repeat(CodecLimits.CLUSTER_BYTES_MAX), id).length
+                + PacketCodec.encode(
+                                new ClusterStamp(new ClusterId(Long.MAX_VALUE), ClusterStamp.Stage.ESTABLISHED, true))
+                        .length;
         int claim = PacketCodec.encode(new Claim.Alive(node, CodecLimits.INCARNATION_MAX)).length;
         assertThat(header + PacketCodec.encode(new Message.Ack(Long.MAX_VALUE, id)).length + claim)
                 .isLessThanOrEqualTo(1_350);
@@ -201,6 +221,8 @@ class CodecTest {
         List<byte[]> valid = new ArrayList<>(List.of(packet(MESSAGES)));
         MESSAGES.forEach(message -> valid.add(packet(List.of(message))));
         STREAM_MESSAGES.forEach(message -> valid.add(StreamCodec.encode(message)));
+        valid.add(stamped(packet(MESSAGES)));
+        valid.add(StreamCodec.encode(new StreamMessage.OtherCluster("cluster"), STAMP));
         for (int i = 0; i < rounds; i++) {
             byte[] bytes = spoiled(valid.get(random.nextInt(valid.size())), random);
             assertThatCode(() -> {

@@ -24,6 +24,7 @@ class SwimMachineTest {
             SwimConfig.defaults(CLUSTER),
             MemberTableTest.node("self", 1),
             5,
+            Optional.empty(),
             List.of(),
             List.of(),
             new SplittableRandom(1),
@@ -94,6 +95,27 @@ class SwimMachineTest {
         return effects;
     }
 
+    /** These members send no stamps, like a release without cluster ids. */
+    @Test
+    void clusterIdIsEstablishedOnlyOnceEveryMemberIsUpgraded() {
+        byte[] stamp = PacketCodec.encode(new ClusterStamp(new ClusterId(0), ClusterStamp.Stage.PROVISIONAL, true));
+        List<Effect> effects = new ArrayList<>(machine.dataStored(now));
+        effects.addAll(passTime(10_000, "a", "b", "d"));
+        for (String upgraded : List.of("a", "b", "d")) {
+            assertThat(effects).noneMatch(Effect.PersistClusterId.class::isInstance);
+            byte[] packet = new WireWriter()
+                    .raw(PacketCodec.header(CLUSTER, upgraded))
+                    .raw(stamp)
+                    .bytes();
+            effects.addAll(machine.datagram(address(upgraded), packet, now));
+        }
+        assertThat(effects).contains(new Effect.PersistClusterId(new ClusterId(0)));
+
+        assertThat(sentTo("a", hear("a", new Message.Ping(1, "self"))))
+                .as("a member that was rolled back")
+                .contains(new Message.Ack(1, "self"));
+    }
+
     @Test
     void aForgedDeathKillsNobodyThatRefutes() {
         List<Effect> effects = new ArrayList<>(hear("a", new Claim.Dead("b", 3, "a")));
@@ -155,7 +177,8 @@ class SwimMachineTest {
     }
 
     private List<Effect> answerOfDeath(long stream, OptionalLong incarnation) {
-        return machine.answered(stream, StreamCodec.encode(new StreamMessage.DeathReply(CLUSTER, incarnation)), now);
+        return machine.answered(
+                stream, address("a"), StreamCodec.encode(new StreamMessage.DeathReply(CLUSTER, incarnation)), now);
     }
 
     @Test
@@ -221,7 +244,7 @@ class SwimMachineTest {
             }
         }
         byte[] whole = StreamCodec.encode(new StreamMessage.FullState(CLUSTER, a, false, dead));
-        assertThat(machine.answered(stream, whole, now)).contains(new Effect.TakenForDead());
+        assertThat(machine.answered(stream, address("a"), whole, now)).contains(new Effect.TakenForDead());
     }
 
     @Test
@@ -357,6 +380,7 @@ class SwimMachineTest {
                         3),
                 MemberTableTest.node("self", 1),
                 1,
+                Optional.empty(),
                 List.of(),
                 List.of(),
                 new SplittableRandom(1),
@@ -407,7 +431,7 @@ class SwimMachineTest {
             random.nextBytes(bytes);
             machine.datagram(address("a"), bytes, now);
             machine.accept(address("a"), bytes, now);
-            machine.answered(random.nextInt(100), bytes, now);
+            machine.answered(random.nextInt(100), address("a"), bytes, now);
         }
         assertThat(machine.members()).as("seed %d", seed).isEqualTo(before);
         assertThat(machine.count(SwimCounter.BAD_MESSAGES)).isEqualTo(3L * rounds);

@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -102,19 +103,16 @@ public final class GossipClient implements Streams, SeedLookup {
     }
 
     @Override
-    public CompletionStage<List<HostPort>> find(List<String> seeds) {
-        List<CompletableFuture<Optional<HostPort>>> asked = new ArrayList<>();
+    public CompletionStage<Map<String, HostPort>> find(List<String> seeds) {
+        Map<String, HostPort> found = new ConcurrentHashMap<>();
+        List<CompletableFuture<?>> asked = new ArrayList<>();
         for (String seed : seeds) {
             asked.add(askSeed(HostPort.parse(seed))
-                    .handle((address, error) -> {
-                        note(seed, error);
-                        return Optional.ofNullable(error == null ? address : null);
-                    })
+                    .thenAccept(address -> found.put(seed, address))
+                    .whenComplete((done, error) -> note(seed, error))
                     .toCompletableFuture());
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        all -> found(asked.stream().map(CompletableFuture::join).toList()));
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).handle((all, error) -> found);
     }
 
     /**
@@ -149,15 +147,6 @@ public final class GossipClient implements Streams, SeedLookup {
                 Gossip.memberAddress_result::new,
                 result -> HostPort.parse(result.getSuccess()),
                 SEED_TIMEOUT);
-    }
-
-    /** Ignores this node's own address while any other seed is silent, because that seed may already have a cluster. */
-    private List<HostPort> found(List<Optional<HostPort>> responses) {
-        boolean all = responses.stream().allMatch(Optional::isPresent);
-        return responses.stream()
-                .flatMap(Optional::stream)
-                .filter(address -> all || !address.equals(self))
-                .toList();
     }
 
     /** Logs a seed's failure once, until the seed responds again. */

@@ -278,6 +278,9 @@ final class JsonViews {
         json.writeNumberField("instances", status.instances());
         json.writeStringField("ontologyVersion", status.ontologyVersion());
         json.writeNumberField("uptimeMillis", status.uptime().toMillis());
+        if (status.clusterId().isPresent()) {
+            json.writeStringField("clusterId", status.clusterId().get());
+        }
         json.writeEndObject();
     }
 }

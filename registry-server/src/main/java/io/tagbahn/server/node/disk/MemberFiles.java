@@ -4,19 +4,22 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.gossip.MembershipStore;
+import io.tagbahn.server.swim.ClusterId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists the node's SWIM incarnation and the addresses of known members, one per line.
+ * Persists the node's cluster id, its SWIM incarnation, and the addresses of known members, one per line.
  *
- * <p>I/O errors are only logged: other members correct a stale incarnation, and seeds lead back to the cluster.
+ * <p>I/O errors are only logged: other members correct a stale incarnation, and seeds lead back to the cluster
+ * and its id.
  */
 public final class MemberFiles implements MembershipStore {
 
@@ -25,12 +28,30 @@ public final class MemberFiles implements MembershipStore {
     /** Further lines are ignored. */
     private static final int PEERS_MAX = 256;
 
+    private final Path clusterId;
     private final Path incarnation;
     private final Path peers;
 
-    public MemberFiles(Path incarnation, Path peers) {
-        this.incarnation = incarnation;
-        this.peers = peers;
+    public MemberFiles(DataDirectory directory) {
+        this.clusterId = directory.file("cluster-id");
+        this.incarnation = directory.file("incarnation");
+        this.peers = directory.file("peers");
+    }
+
+    @Override
+    public Optional<ClusterId> clusterId() {
+        Optional<ClusterId> id =
+                ClusterId.parse(String.join("\n", read(clusterId)).strip());
+        if (id.isEmpty() && Files.exists(clusterId)) {
+            log.warn(
+                    "{} does not contain a cluster id; this node takes the id of the cluster that it joins", clusterId);
+        }
+        return id;
+    }
+
+    @Override
+    public boolean saveClusterId(ClusterId id) {
+        return replace(clusterId, id + "\n");
     }
 
     @Override
@@ -81,11 +102,13 @@ public final class MemberFiles implements MembershipStore {
         }
     }
 
-    private static void replace(Path file, String text) {
+    private static boolean replace(Path file, String text) {
         try {
             DataDirectory.replace(file, text);
+            return true;
         } catch (IOException e) {
             log.warn("cannot write {}: {}", file, e.toString());
+            return false;
         }
     }
 }
