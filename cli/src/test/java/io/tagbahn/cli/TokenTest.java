@@ -91,6 +91,12 @@ class TokenTest {
                     .isEqualTo("rw-------");
             Outcome again = TestingRun.of("token", "bootstrap", "--out", operator.toString());
             assertThat(again.exitCode()).isEqualTo(ExitCode.USAGE);
+            String operateOnly = at(node, operator, "token", "create", "--scope", "operate")
+                    .out()
+                    .strip();
+            at(node, operator, "register", "--once", "--name", "s", "--id", "i", "--address", "10.0.0.1:80");
+            assertThat(with(node, operateOnly, "deregister", "--id", "i").exitCode())
+                    .isZero();
             assertThat(at(node, operator, "names").exitCode()).isEqualTo(ExitCode.NOTHING_FOUND);
         }
     }

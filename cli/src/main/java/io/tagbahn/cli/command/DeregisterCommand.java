@@ -6,6 +6,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Unauthorized;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -46,10 +47,7 @@ public final class DeregisterCommand implements Callable<Integer> {
     public Integer call() {
         InstanceId instance = new InstanceId(id);
         try (RegistryClient client = registry.connect(environment)) {
-            // Deregistration is idempotent, but the user should learn about a mistyped id.
-            boolean known = client.heartbeat(List.of(new LeaseRef(instance, GENERATION_MIN)))
-                    .unknown()
-                    .isEmpty();
+            boolean known = mayBeRegistered(client, instance);
             client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
             if (!known) {
                 environment.printStatus("not registered: " + id);
@@ -59,5 +57,16 @@ public final class DeregisterCommand implements Callable<Integer> {
         }
         environment.printStatus("deregistered " + id);
         return ExitCode.DONE;
+    }
+
+    /** Deregistration is idempotent, but the user should learn about a mistyped id. */
+    private static boolean mayBeRegistered(RegistryClient client, InstanceId instance) {
+        try {
+            return client.heartbeat(List.of(new LeaseRef(instance, GENERATION_MIN)))
+                    .unknown()
+                    .isEmpty();
+        } catch (Unauthorized e) {
+            return true; // an operate token may still deregister, and a denial must reach the audit log
+        }
     }
 }
