@@ -125,7 +125,8 @@ public final class Node implements AutoCloseable {
             this.id = resources.id();
             this.keys = resources.keys();
             this.access = resources.access();
-            OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES)));
+            OperatorStatusFile statuses =
+                    opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES), directory.writer()));
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),

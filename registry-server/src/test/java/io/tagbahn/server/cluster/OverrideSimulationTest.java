@@ -15,7 +15,6 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
@@ -173,7 +172,7 @@ class OverrideSimulationTest {
         cluster.fullDisks.addAll(List.of("n1", "n2"));
 
         assertThatThrownBy(finished(at("n0").setStatus(ID, UP, "", cluster.deadline()))::join)
-                .hasCauseInstanceOf(RegistryFault.class)
+                .hasCauseInstanceOf(NotReady.class)
                 .hasMessageContainingAll("1 of 3", "n1, n2");
 
         cluster.fullDisks.clear();
@@ -244,6 +243,17 @@ class OverrideSimulationTest {
         }
         assertThat(cluster.node("n0").cluster.stats().clockSkew())
                 .isBetween(Duration.ofDays(400).minus(SECOND), Duration.ofDays(400));
+    }
+
+    @Test
+    void nodeWithAFarTooFastClockRegistersOnOtherHomes() {
+        cluster.clockSkews.put("n0", Duration.ofDays(400));
+        start(1, 5, Duration.ofDays(7));
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(finished(register(at("n0"), new InstanceId("i" + i), HOUR, OptionalLong.empty())))
+                    .isCompleted();
+        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -258,11 +257,12 @@ final class OverrideWrite {
         }
     }
 
-    private RegistryException failure() {
+    private NotReady failure() {
         String outcome = "the status may be in effect, but only " + durable + " of " + voters
                 + " nodes have it on disk, so it may be lost; ";
-        return diskFailed.isEmpty()
-                ? new NotReady(outcome + "retry the call", Optional.of(RETRY_AFTER))
-                : new RegistryFault(outcome + "check the free space and the logs of " + String.join(", ", diskFailed));
+        String advice = diskFailed.isEmpty()
+                ? "retry the call"
+                : "check the free space and the logs of " + String.join(", ", diskFailed);
+        return new NotReady(outcome + advice, Optional.of(RETRY_AFTER));
     }
 }

@@ -42,7 +42,7 @@ final class PrimaryWrite {
 
     private @Nullable Result best;
     private @Nullable RegistryException failure;
-    private @Nullable InvalidArgument tooFarAhead;
+    private @Nullable RegistryException tooFarAhead;
     private int answered;
     private int notFound;
 
@@ -99,8 +99,8 @@ final class PrimaryWrite {
     private void onError(RegistryException cause, int index) {
         if (cause instanceof NotFound) {
             notFound++;
-        } else if (cause instanceof InvalidArgument invalid && invalid.field().endsWith("generation")) {
-            tooFarAhead = invalid; // this home's clock may be slow
+        } else if (isTooFarAhead(cause)) {
+            tooFarAhead = cause; // this home's clock may be slow
         } else if (cause instanceof Unreachable
                 || cause instanceof OutcomeUnknown
                 || cause instanceof NotReady
@@ -116,6 +116,11 @@ final class PrimaryWrite {
             return;
         }
         tryHome(index + 1);
+    }
+
+    /** Returns true if a home has rejected a generation as too far ahead of its clock. */
+    static boolean isTooFarAhead(Throwable error) {
+        return error instanceof InvalidArgument invalid && invalid.field().endsWith("generation");
     }
 
     private void conclude() {

@@ -99,9 +99,12 @@ final class RegistrationWrite {
         });
     }
 
-    /** Retries with a higher generation if the primary knows a newer one. */
+    /** Retries with a higher generation if the primary knows a newer one, or lets the primary choose. */
     private CompletionStage<WriteResult> onRejected(
             ClusterView view, RegisterCommand command, Throwable error, long deadlineNanos, Raise raise) {
+        if (raise.left() > 0 && PrimaryWrite.isTooFarAhead(Futures.cause(error))) {
+            return register(view, command.withGeneration(OptionalLong.empty()), deadlineNanos, raise.next());
+        }
         return Futures.cause(error) instanceof StaleGeneration stale && raise.left() > 0
                 ? register(view, raise.above(command, stale.current()), deadlineNanos, raise.next())
                 : CompletableFuture.failedFuture(error);

@@ -35,6 +35,7 @@ public final class DiskWriter implements AutoCloseable {
     public enum Content {
         ONTOLOGIES,
         TOKENS,
+        OVERRIDES,
         AUDIT,
         MEMBERS
     }

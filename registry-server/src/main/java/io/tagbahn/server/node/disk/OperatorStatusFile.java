@@ -4,7 +4,7 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.StatusOverrideStore;
 import io.tagbahn.server.store.OperatorStatus;
 import java.io.IOException;
@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,15 +51,16 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     private final Path file;
     private final Path clearedFile;
     private final ExecutorService writer;
+    private final DiskWriter disk;
 
-    // Confined to the writer thread.
+    /** Used by one write at a time. */
     private List<OperatorStatus> savedCleared = List.of();
-    private boolean failing;
 
     private List<OperatorStatus> latest = List.of();
     private @Nullable CompletableFuture<Void> next;
 
-    public OperatorStatusFile(Path file) {
+    public OperatorStatusFile(Path file, DiskWriter disk) {
+        this.disk = disk;
         this.file = file;
         this.clearedFile = file.resolveSibling(file.getFileName() + "-cleared");
         this.writer = Executors.newSingleThreadExecutor(Threads.daemon("operator-status-file"));
@@ -145,22 +147,13 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         if (written == null) {
             return;
         }
-        try {
-            replace(overrides);
-            if (failing) {
-                log.info("{} can be written again", file);
-            }
-            failing = false;
+        if (disk.writeOrRetry(DiskWriter.Content.OVERRIDES, file, () -> replace(overrides))) {
             written.complete(null);
-        } catch (IOException e) {
-            if (!failing) {
-                log.error("cannot write {}; retrying every second: {}", file, e.getMessage());
-            }
-            failing = true;
-            written.completeExceptionally(new RegistryFault(
+        } else {
+            written.completeExceptionally(new NotReady(
                     "the status is in effect but not on disk, so a restart may lose it; check the node's free space"
                             + " and its log",
-                    e));
+                    Optional.empty()));
         }
     }
 
