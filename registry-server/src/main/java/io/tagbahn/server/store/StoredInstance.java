@@ -5,7 +5,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredInstance implements Posting {
 
     private static final String[] NONE = {};
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** The view that readers get; null while the instance is unavailable. */
     private volatile @Nullable InstanceView view;
@@ -170,7 +170,7 @@ final class StoredInstance implements Posting {
     }
 
     long leaseNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+        return leaseMillis * NANOS_PER_MILLI;
     }
 
     long grantedNanos() {
