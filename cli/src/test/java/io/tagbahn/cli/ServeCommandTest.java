@@ -2,8 +2,16 @@
 package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,9 +19,13 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -198,6 +210,42 @@ final class ServeCommandTest {
         Outcome outcome = serveAnywhere("--config", file.toString());
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains(file + ":1: ");
+    }
+
+    @Test
+    void unusableDataDirectoryIsReportedInPlainWords() throws IOException {
+        Path data = Files.createFile(folder.resolve("file")).resolve("data");
+        Outcome outcome = serve("--listen", "127.0.0.1:0", "--data-dir", data.toString());
+        assertThat(outcome.exitCode()).isEqualTo(3);
+        assertThat(outcome.err()).isEqualTo("tagbahn: data directory " + data + ": not a directory\n");
+    }
+
+    @Test
+    void logNamesTheInstanceWhoseLeaseExpired() {
+        TestingRun node = new TestingRun();
+        CompletableFuture<Outcome> served = CompletableFuture.supplyAsync(
+                () -> node.run("serve", "--listen=127.0.0.1:0", "--data-dir=" + folder, "--set=node.drain=0s"));
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> node.out().endsWith("\n"));
+            String address = node.out().substring("ready ".length()).strip();
+            // Not through a second command, which would take over this process's log.
+            try (RegistryClient client =
+                    RegistryClient.connect(RegistryClientConfig.defaults().withRegistries(address))) {
+                Instance instance = Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.5:80"));
+                client.advertise(new RegisterRequest(
+                        instance,
+                        List.of(),
+                        Optional.of(Duration.ofSeconds(1)),
+                        RegisterMode.REPLACE,
+                        OptionalLong.empty()));
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> node.err().contains("1 lease expired without a heartbeat: books/10.0.0.5:80\n"));
+            assertThat(node.err()).contains("serving HTTP on 127.0.0.1:");
+        } finally {
+            node.stop().raise();
+            served.join();
+        }
     }
 
     @Test

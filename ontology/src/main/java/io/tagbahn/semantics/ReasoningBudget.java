@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.Causes;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -83,7 +84,7 @@ final class ReasoningBudget {
         if (cause instanceof Error error) {
             throw error;
         }
-        return new InvalidArgument("reasoner", "Jena failed: " + cause);
+        return new InvalidArgument("reasoner", "Jena failed: " + Causes.describe(cause));
     }
 
     /** Ends the run if it was cancelled. */

@@ -2,10 +2,10 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.Line;
+import io.tagbahn.text.TextFile;
 import java.io.BufferedReader;
 import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,7 +65,7 @@ final class RulesReader {
         }
         try {
             RulesReader reader = new RulesReader();
-            DocumentText.decode(document, charset(document)).lines().forEach(reader::scanLine);
+            DocumentText.decode(document, TextFile.charset(document)).lines().forEach(reader::scanLine);
             reader.checkEnd();
             return reader.sources.stream().map(reader::parse).toList();
         } catch (BadDocument e) {
@@ -73,20 +73,9 @@ final class RulesReader {
         }
     }
 
-    /** Detects UTF-16 by its byte order mark, or by the zero byte of a leading ASCII character. */
-    private static Charset charset(byte[] document) {
-        if (document.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (document[0] == (byte) 0xFE || document[0] == 0) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return document[0] == (byte) 0xFF || document[1] == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
-    }
-
     private void scanLine(String raw) {
         line++;
-        String text = raw.strip();
+        String text = Line.strip(raw);
         if (text.startsWith("@")) {
             directive(text);
         } else {

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.DiscoveryCache.CachedResult;
+import io.tagbahn.text.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class DiscoveryCacheFile {
                     new DataInputStream(new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining()));
             return ThriftCacheCodec.fromBytes(in, clock.millis());
         } catch (IOException e) {
-            log.warn("ignoring discovery cache file {}: {}", path, e.getMessage());
+            log.warn("ignoring discovery cache file {}: {}", path, Causes.reason(e));
             return List.of();
         }
     }

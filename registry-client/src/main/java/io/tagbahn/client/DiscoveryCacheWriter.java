@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -81,7 +82,7 @@ final class DiscoveryCacheWriter {
             counters.cacheWritesFailed.increment();
             if (!failing) {
                 failing = true;
-                log.warn("cannot write the discovery cache file, will retry: {}", e.toString());
+                log.warn("cannot write the discovery cache file, will retry: {}", Causes.reason(e));
             }
         }
     }

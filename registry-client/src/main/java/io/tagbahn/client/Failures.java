@@ -7,6 +7,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class Failures {
         }
         return cause instanceof RegistryException known
                 ? known
-                : new RegistryFault("the call failed inside the client: " + cause, cause);
+                : new RegistryFault("the call failed inside the client: " + Causes.describe(cause), cause);
     }
 
     /**

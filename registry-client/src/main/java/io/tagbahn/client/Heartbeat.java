@@ -6,6 +6,7 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -109,7 +110,7 @@ final class Heartbeat {
                     if (error == null) {
                         applyResponse(refs, result, sentAtNanos);
                     } else {
-                        failed(Failures.of(error).toString());
+                        failed(Causes.describe(error));
                     }
                     ended();
                 });

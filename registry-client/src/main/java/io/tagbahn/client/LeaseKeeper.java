@@ -17,6 +17,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -284,9 +285,9 @@ final class LeaseKeeper {
         lease.handle.firstGrant().complete(grant);
         if (before == RegistrationState.REGISTERING) {
             log.info(
-                    "registered {} with {} tags",
+                    "registered {} with {}",
                     sent.instance().id().value(),
-                    sent.tags().size());
+                    Plural.of(sent.tags().size(), "tag"));
             callbacks.notifyListener(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST) {
             log.info("registered {} again", sent.instance().id().value());

@@ -7,6 +7,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -180,7 +181,7 @@ final class NodeListRefresher {
         int before = picker.size();
         picker.set(addresses);
         if (picker.size() != before) {
-            log.info("now using {} registry nodes (was {})", picker.size(), before);
+            log.info("now using {} (was {})", Plural.of(picker.size(), "registry node"), before);
         }
     }
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -112,7 +113,7 @@ public final class OpenConnections<C> {
             acceptor.close().awaitUninterruptibly(CLOSE_BOUND.toMillis());
             open.forEach((channel, connection) -> channel.eventLoop().execute(() -> server.drain(connection)));
             if (!awaitConnections(drain)) {
-                log.info("closing {} connections with calls in flight", open.size());
+                log.info("closing {} with calls in flight", Plural.of(open.size(), "connection"));
                 open.keySet().forEach(Channel::close);
                 awaitConnections(CLOSE_BOUND);
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -29,7 +30,7 @@ public final class RateLimitedLog {
     public void warn(String message) {
         long count = take();
         if (count >= 0) {
-            log.warn("{} ({} similar messages suppressed)", message, count);
+            log.warn("{} ({} suppressed)", message, Plural.of(count, "similar message"));
         }
     }
 

@@ -279,7 +279,9 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private void print(LeaseGrant grant, int count, long startNanos, List<TagWarning> warnings) {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
-        warnings.forEach(warning -> environment.printStatus("warning: " + warning.tag() + ": " + warning.message()));
+        warnings.stream()
+                .distinct()
+                .forEach(warning -> environment.printStatus("warning: " + warning.tag() + ": " + warning.message()));
         if (json.isEnabled()) {
             environment.out().json(JsonOutput.of(grant, count, millis));
         } else {

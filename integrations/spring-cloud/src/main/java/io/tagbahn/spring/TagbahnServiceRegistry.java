@@ -8,6 +8,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -108,7 +109,7 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
                     .get(closeTimeout.toNanos(), TimeUnit.NANOSECONDS);
             log.info("status of {} is now {}", one.id(), requested);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), requested, e.toString());
+            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), requested, Causes.reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

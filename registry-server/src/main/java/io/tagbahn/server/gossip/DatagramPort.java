@@ -14,9 +14,11 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.util.NetUtil;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.swim.CodecLimits;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -61,7 +63,8 @@ final class DatagramPort {
         Throwable failure = bound.cause();
         if (failure != null) {
             throw new UncheckedIOException(
-                    "cannot bind " + bind + " for gossip (UDP): " + failure.getMessage(), new IOException(failure));
+                    "cannot bind " + NetUtil.toSocketAddressString(bind) + " (UDP): " + Causes.reason(failure),
+                    new IOException(failure));
         }
         return new DatagramPort(bound.channel());
     }

@@ -18,6 +18,7 @@ import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
 import io.tagbahn.server.service.RequestGuard;
 import io.tagbahn.server.service.ServiceLimits;
+import io.tagbahn.text.Causes;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,7 @@ final class NodeAccess implements AutoCloseable {
                 sources.ticker().getAsLong() + config.cluster().peerTimeout().toNanos();
         replicator().replicate(bootstrapTokens, deadlineNanos).whenComplete((result, error) -> {
             if (error != null) {
-                log.warn("bootstrap tokens are not yet replicated to all nodes: {}", error.toString());
+                log.warn("bootstrap tokens are not yet replicated to all nodes: {}", Causes.describe(error));
             }
         });
         fresh.stream().filter(this::isKnown).forEach(token -> audit.record(bootstrapEntry(token, node)));

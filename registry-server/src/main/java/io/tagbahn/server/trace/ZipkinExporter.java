@@ -6,6 +6,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -60,7 +61,7 @@ final class ZipkinExporter implements SpanExporter {
             failing = false;
             return CompletableResultCode.ofSuccess();
         } catch (IOException e) {
-            return failed(e.toString());
+            return failed(Causes.reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CompletableResultCode.ofFailure();

@@ -8,6 +8,7 @@ import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.TokenSet;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.text.Plural;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -70,10 +71,10 @@ public final class TokenTable {
         for (Token token : tokens) {
             if (!before.token(token.id()).equals(next.token(token.id()))) {
                 log.info(
-                        "{} is {}; {} tokens in total",
+                        "{} is {}; {} in total",
                         token,
                         token.info().revoked().isPresent() ? "revoked" : "known",
-                        next.size());
+                        Plural.of(next.size(), "token"));
             }
         }
         // Under the lock, so that an older set cannot overwrite a newer one.

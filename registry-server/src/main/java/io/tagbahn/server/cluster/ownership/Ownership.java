@@ -12,6 +12,7 @@ import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -232,8 +233,8 @@ public final class Ownership {
             droppedCopies.keepOnly(others(view));
             if (!view.pendingRing().equals(before.pendingRing())) {
                 log.info(
-                        "the ring has {} members: {}",
-                        view.pendingRing().size(),
+                        "the ring has {}: {}",
+                        Plural.of(view.pendingRing().size(), "member"),
                         view.pendingRing().members().stream()
                                 .map(RingMember::id)
                                 .toList());

@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,7 +106,9 @@ public final class StateTransfer {
                 })
                 .thenRun(() -> {
                     Runnable finish = () -> {
-                        log.info("state transfer finished; {} other nodes see this node", others.size());
+                        log.info(
+                                "state transfer finished; this node is known to {}",
+                                Plural.of(others.size(), "other node"));
                         listener.accept(new OwnershipEvent.TransferFinished(order.id(), run.sourceLostData));
                     };
                     if (order.sweep()) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.repair;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
@@ -83,7 +84,7 @@ public final class AntiEntropySchedule {
                 done.increment();
                 copies.add(count);
                 if (count > 0) {
-                    log.info("anti-entropy repaired {} copies", count);
+                    log.info("anti-entropy repaired {}", Plural.of(count, "copy", "copies"));
                 }
             } else {
                 failed.increment();
@@ -96,9 +97,7 @@ public final class AntiEntropySchedule {
                 next = timer.after(untilNext(), this::round);
             }
             if (error != null) {
-                log.warn(
-                        "an anti-entropy round ended early: {}",
-                        Futures.cause(error).toString());
+                log.warn("an anti-entropy round ended early: {}", Causes.describe(error));
             }
         });
     }

@@ -14,6 +14,8 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -89,10 +91,10 @@ public final class HintedHandoff {
                 changes.forEach(change -> hints.add(peer.id(), change, nowNanos));
             } else if (!closed) {
                 log.warn(
-                        "hinted handoff to node {} failed; dropping {} hints: {}",
+                        "hinted handoff to node {} failed; dropping {}: {}",
                         peer.id(),
-                        changes.size(),
-                        Futures.cause(error).toString());
+                        Plural.of(changes.size(), "hint"),
+                        Causes.describe(error));
             }
         });
     }

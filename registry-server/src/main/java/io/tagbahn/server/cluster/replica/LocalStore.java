@@ -48,8 +48,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalStore implements AutoCloseable {
 
-    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
-
     private static final int BUCKETS_PER_TURN = 64;
     /** Number of instances after which one turn of a scan stops at the end of the bucket. */
     private static final int INSTANCES_PER_TURN = 250;
@@ -70,8 +68,7 @@ public final class LocalStore implements AutoCloseable {
 
     // Confined to the writer until it has stopped.
     private Now ticked;
-    private long reportedNanos;
-    private int expiredUnreported;
+    private final ExpiryLog expiryLog;
     private volatile int leases;
     private final LongAdder expired = new LongAdder();
 
@@ -101,7 +98,7 @@ public final class LocalStore implements AutoCloseable {
         this.store = store;
         this.writes = writer.apply(this::tick);
         this.ticked = now;
-        this.reportedNanos = now.nanos() - REPORT_INTERVAL.toNanos();
+        this.expiryLog = new ExpiryLog(now.nanos());
         store.overrides().restore(persisted, now);
         this.saver = new OverrideSaver(store.overrides(), overrides, now);
     }
@@ -265,12 +262,7 @@ public final class LocalStore implements AutoCloseable {
         }
         leases = store.leaseCount();
         expired.add(expiry.ended().size());
-        expiredUnreported += expiry.ended().size();
-        if (expiredUnreported > 0 && now.nanos() - reportedNanos >= REPORT_INTERVAL.toNanos()) {
-            log.info("{} leases expired", expiredUnreported);
-            expiredUnreported = 0;
-            reportedNanos = now.nanos();
-        }
+        expiryLog.add(expiry.ended(), now.nanos());
         ticked = now;
         saver.tick(now);
         return expiry.more();

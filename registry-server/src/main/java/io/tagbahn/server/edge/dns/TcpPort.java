@@ -14,6 +14,7 @@ import io.netty.handler.codec.MessageToMessageDecoder;
 import io.netty.handler.codec.dns.DefaultDnsResponse;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
+import io.tagbahn.net.Addresses;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -171,7 +172,8 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("closing DNS connection from {}: {}", channel.remoteAddress(), cause.toString());
+            log.debug(
+                    "closing DNS connection from {}: {}", Addresses.format(channel.remoteAddress()), cause.toString());
             context.close();
         }
     }

@@ -29,6 +29,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.tagbahn.net.Addresses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -540,7 +541,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext at, Throwable cause) {
         if (!(cause instanceof IOException) && !shared.isExpected(cause)) {
-            shared.logFailure("connection from " + channel.remoteAddress(), cause);
+            shared.logFailure("connection from " + Addresses.format(channel.remoteAddress()), cause);
         }
         close("error");
     }

@@ -12,12 +12,12 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -73,7 +73,7 @@ public final class HttpServer implements AutoCloseable {
                 });
         var bound = bootstrap.bind(bind).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException("cannot bind " + bind, bound.cause()));
+            throw Addresses.cannotBind(bind, "TCP", bound.cause());
         }
         acceptor = bound.channel();
         long shortestNanos = Math.min(

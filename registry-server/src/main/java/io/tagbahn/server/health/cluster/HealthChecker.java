@@ -142,7 +142,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         if (withheld > warnedOfWithheld
                 && (warnedOfWithheld == 0 || nowNanos - warnedNanos >= MASS_FAILURE_WARNING.toNanos())) {
             log.warn(
-                    "{} health verdicts withheld: so many instances are unreachable at once that this node's "
+                    "health verdicts withheld ({}): so many instances are unreachable at once that this node's "
                             + "network may be at fault, and no other home can confirm",
                     withheld - warnedOfWithheld);
             warnedOfWithheld = withheld;
@@ -164,7 +164,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             int left = checks.stats().left();
             if (before == 0 && left > 0) {
                 log.warn(
-                        "{} instances are not health-checked because this node has "
+                        "some instances ({}) are not health-checked because this node has "
                                 + "reached its limit; raise health.instances",
                         left);
             }

@@ -7,6 +7,7 @@ import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.cluster.TokenStore;
 import io.tagbahn.server.security.ReloadingTls;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +81,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         try {
             return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
         } catch (IOException e) {
-            throw new UncheckedIOException(file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
         }
     }
 

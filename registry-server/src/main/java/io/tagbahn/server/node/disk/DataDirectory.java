@@ -3,6 +3,7 @@ package io.tagbahn.server.node.disk;
 
 import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.config.NodeSettings;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static String message(Path path, IOException e) {
         String message = String.valueOf(e.getMessage());
-        return message.startsWith("data directory") ? message : "data directory " + path + ": " + e;
+        return message.startsWith("data directory") ? message : "data directory " + path + ": " + Causes.reason(e);
     }
 
     private static @Nullable FileLock tryLock(FileChannel file) throws IOException {

@@ -4,6 +4,7 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -132,7 +133,7 @@ public final class TokenInbox {
         } catch (NoSuchFileException e) {
             return; // the inbox was never used
         } catch (IOException e) {
-            log.warn("cannot list the token inbox: {}", e.toString());
+            log.warn("cannot list the token inbox: {}", Causes.reason(e));
             return;
         }
         List<Token> tokens = new ArrayList<>();
@@ -150,7 +151,7 @@ public final class TokenInbox {
                 try {
                     Files.deleteIfExists(file);
                 } catch (IOException e) {
-                    log.warn("imported a token but cannot delete {}: {}", file, e.toString());
+                    log.warn("imported a token but cannot delete {}: {}", file, Causes.reason(e));
                 }
             }
         }
@@ -168,7 +169,7 @@ public final class TokenInbox {
             Files.move(file, file.resolveSibling(file.getFileName() + ".refused"), StandardCopyOption.REPLACE_EXISTING);
             log.warn("{} is not a valid token file and was renamed to *.refused: {}", file, why.getMessage());
         } catch (IOException e) {
-            log.warn("{} is not a valid token file and cannot be renamed: {}", file, e.toString());
+            log.warn("{} is not a valid token file and cannot be renamed: {}", file, Causes.reason(e));
         }
     }
 }

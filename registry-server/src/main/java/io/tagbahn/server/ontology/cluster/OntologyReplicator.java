@@ -20,6 +20,7 @@ import io.tagbahn.server.ontology.OntologyRepository.IfUnwritable;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -348,7 +349,7 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                                         "could not fetch ontology {} from node {}: {}",
                                         head.iri(),
                                         node,
-                                        Futures.cause(error).toString());
+                                        Causes.describe(error));
                             }
                             return null;
                         });
