@@ -18,6 +18,7 @@ import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.text.Causes;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -145,11 +146,13 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                 message.toLowerCase(Locale.ROOT).contains(reason.toLowerCase(Locale.ROOT))
                         ? message
                         : message + ": " + reason,
-                error instanceof BindFailure bind ? Optional.of(bindHint(bind)) : Optional.empty());
+                error instanceof BindFailure || root instanceof BindException
+                        ? Optional.of(bindHint(error))
+                        : Optional.empty());
     }
 
-    private static String bindHint(BindFailure failure) {
-        String key = failure.key();
+    private static String bindHint(UncheckedIOException error) {
+        String key = error instanceof BindFailure failure ? failure.key() : NodeSettings.LISTEN.key();
         return "choose another address or port with "
                 + (key.equals(NodeSettings.LISTEN.key()) ? "--listen HOST:PORT" : "--set " + key + "=HOST:PORT");
     }

@@ -18,6 +18,7 @@ import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.NodeRecord;
 import io.tagbahn.server.swim.SwimCounter;
+import io.tagbahn.text.Causes;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -296,7 +297,7 @@ public final class Gossip implements Membership {
         } catch (RejectedExecutionException e) {
             log.debug("gossip has already stopped");
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("other members may not know that this node has left: {}", e.toString());
+            log.warn("other members may not know that this node has left: {}", Causes.reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -15,6 +15,7 @@ import io.tagbahn.server.gossip.DuplicateNodeId;
 import io.tagbahn.server.gossip.Gossip;
 import io.tagbahn.server.gossip.MembershipConfig;
 import io.tagbahn.server.gossip.MembershipStore;
+import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.security.ClusterKeys;
@@ -110,9 +111,12 @@ final class MemberPort implements AutoCloseable {
                                 ? usual.firstFrameTimeout()
                                 : FIRST_FRAME_MAX)
                 .build();
-        return keys.isPresent()
-                ? RpcServer.start(loops, listen, methods, limits, keys.get().accepting())
-                : RpcServer.start(loops, listen, methods, limits);
+        return BindFailure.naming(
+                ClusterSettings.LISTEN,
+                () -> keys.isPresent()
+                        ? RpcServer.start(
+                                loops, listen, methods, limits, keys.get().accepting())
+                        : RpcServer.start(loops, listen, methods, limits));
     }
 
     /**
@@ -156,23 +160,25 @@ final class MemberPort implements AutoCloseable {
                     sources.random());
             try {
                 SwimConfig swim = SwimConfig.defaults(cluster);
-                Gossip gossip = Gossip.start(
-                        new MembershipConfig(
-                                swim.withPacketBytesMax(swim.gossip().packetBytesMax() - cipher.overheadBytes())
-                                        .withForget(config.joining().forget()),
-                                new InetSocketAddress(listen.getAddress(), port),
-                                config.joining().seeds().stream()
-                                        .map(HostPort::toString)
-                                        .toList()),
-                        cipher,
-                        self,
-                        membershipStore,
-                        others,
-                        others,
-                        evicted,
-                        holdsData,
-                        sources.ticker(),
-                        sources.random());
+                Gossip gossip = BindFailure.naming(
+                        ClusterSettings.LISTEN,
+                        () -> Gossip.start(
+                                new MembershipConfig(
+                                        swim.withPacketBytesMax(swim.gossip().packetBytesMax() - cipher.overheadBytes())
+                                                .withForget(config.joining().forget()),
+                                        new InetSocketAddress(listen.getAddress(), port),
+                                        config.joining().seeds().stream()
+                                                .map(HostPort::toString)
+                                                .toList()),
+                                cipher,
+                                self,
+                                membershipStore,
+                                others,
+                                others,
+                                evicted,
+                                holdsData,
+                                sources.ticker(),
+                                sources.random()));
                 others.onRejection(gossip::refused);
                 return new MemberPort(config, self, server, gossip, cipher);
             } catch (RuntimeException e) {

@@ -5,6 +5,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.gossip.MembershipStore;
 import io.tagbahn.server.swim.ClusterId;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ public final class MemberFiles implements MembershipStore {
         try {
             return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.UTF_8) : List.of();
         } catch (IOException e) {
-            log.warn("cannot read {}: {}", file, e.toString());
+            log.warn("cannot read {}: {}", file, Causes.reason(e));
             return List.of();
         }
     }
@@ -107,7 +108,7 @@ public final class MemberFiles implements MembershipStore {
             DataDirectory.replace(file, text);
             return true;
         } catch (IOException e) {
-            log.warn("cannot write {}: {}", file, e.toString());
+            log.warn("cannot write {}: {}", file, Causes.reason(e));
             return false;
         }
     }
