@@ -6,8 +6,12 @@ import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.disk.DataDirectory;
+import io.tagbahn.server.node.disk.DiskWriter;
+import io.tagbahn.server.node.disk.MemberFiles;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.thrift.Scope;
 import io.tagbahn.thrift.SemanticResult;
@@ -121,6 +125,21 @@ class FailingDiskTest {
             assertThatThrownBy(() -> caller.putOntology(SHOP, BOOK_IS_A_PRODUCT))
                     .isInstanceOf(NotReady.class)
                     .hasMessageContaining("in effect on a, b, but no node could write it");
+        }
+    }
+
+    @Test
+    void latestMemberListIsSavedOnceTheDiskWorks() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(folder)) {
+            Path obstacle = Files.createDirectory(folder.resolve("peers.new"));
+            MemberFiles files = new MemberFiles(directory);
+            List<HostPort> latest = List.of(HostPort.parse("10.0.0.2:21301"));
+            files.savePeers(List.of(HostPort.parse("10.0.0.1:21301")));
+            files.savePeers(latest);
+            assertThat(directory.writer().unsaved(DiskWriter.Content.MEMBERS)).isEqualTo(1);
+
+            Files.delete(obstacle);
+            eventually(() -> files.peers().equals(latest));
         }
     }
 

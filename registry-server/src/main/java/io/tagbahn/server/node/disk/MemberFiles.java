@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Persists the node's cluster id, its SWIM incarnation, and the addresses of known members, one per line.
  *
- * <p>I/O errors are only logged: other members correct a stale incarnation, and seeds lead back to the cluster
+ * <p>Failed writes are retried, and I/O errors never stop the node: other members correct a stale incarnation, and seeds lead back to the cluster
  * and its id.
  */
 public final class MemberFiles implements MembershipStore {
@@ -29,11 +29,13 @@ public final class MemberFiles implements MembershipStore {
     /** Further lines are ignored. */
     private static final int PEERS_MAX = 256;
 
+    private final DiskWriter writer;
     private final Path clusterId;
     private final Path incarnation;
     private final Path peers;
 
     public MemberFiles(DataDirectory directory) {
+        this.writer = directory.writer();
         this.clusterId = directory.file("cluster-id");
         this.incarnation = directory.file("incarnation");
         this.peers = directory.file("peers");
@@ -103,13 +105,7 @@ public final class MemberFiles implements MembershipStore {
         }
     }
 
-    private static boolean replace(Path file, String text) {
-        try {
-            DataDirectory.replace(file, text);
-            return true;
-        } catch (IOException e) {
-            log.warn("cannot write {}: {}", file, Causes.reason(e));
-            return false;
-        }
+    private boolean replace(Path file, String text) {
+        return writer.writeOrRetry(DiskWriter.Content.MEMBERS, file, () -> DataDirectory.replace(file, text));
     }
 }
