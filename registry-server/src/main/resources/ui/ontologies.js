@@ -15,10 +15,10 @@ const PAGE = 100;
 const SHOWN_MAX = 200_000;
 
 /** @type {[string, string][]} */
-const TYPES = [['text/turtle', 'Turtle'], ['application/n-triples', 'N-Triples'], ['application/rdf+xml', 'RDF/XML'], ['application/ld+json', 'JSON-LD']];
+const TYPES = [['application/octet-stream', 'Detect'], ['text/turtle', 'Turtle'], ['application/n-triples', 'N-Triples'], ['application/rdf+xml', 'RDF/XML'], ['application/ld+json', 'JSON-LD']];
 
 /** @type {Record<string, string>} */
-const ENDINGS = { ttl: TYPES[0][0], nt: TYPES[1][0], rdf: TYPES[2][0], owl: TYPES[2][0], xml: TYPES[2][0], jsonld: TYPES[3][0], json: TYPES[3][0] };
+const ENDINGS = { ttl: TYPES[1][0], nt: TYPES[2][0], rdf: TYPES[3][0], jsonld: TYPES[4][0] };
 
 /** @param {string} iri */
 function path(iri) {
@@ -105,12 +105,12 @@ function form(refresh, signal) {
   const iri = h('input', { id: 'iri', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'http://example.org/works', required: true });
   const type = select('type', TYPES);
   const content = h('textarea', { id: 'content', rows: 8, spellcheck: 'false', required: true });
-  const file = h('input', { id: 'file', type: 'file', accept: Object.keys(ENDINGS).map(each => '.' + each).join(',') });
+  const file = h('input', { id: 'file', type: 'file' });
   /** @type {File | null} */
   let chosen = null;
   file.addEventListener('change', () => {
     chosen = file.files?.[0] ?? null;
-    type.value = ENDINGS[chosen?.name.split('.').pop()?.toLowerCase() ?? ''] ?? type.value;
+    type.value = ENDINGS[chosen?.name.split('.').pop()?.toLowerCase() ?? ''] ?? TYPES[0][0];
     content.required = chosen === null;
     content.disabled = chosen !== null;
     content.placeholder = chosen ? 'contents of ' + chosen.name : '';

@@ -225,7 +225,7 @@ final class DiscoverCommandTest {
                 "--concept=nope | --concept",
                 "--tag=<urn:a | has no closing '>'",
                 "--concept=urn:x --ontology=/nowhere.ttl | no such file",
-                "--concept=urn:x --ontology=/etc/hostname.docx | .jsonld",
+                "--concept=urn:x --ontology=pom.xml | not RDF/XML",
                 "--json | no query"
             },
             delimiter = '|',

@@ -9,6 +9,7 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.CaseStudy;
 import io.tagbahn.cli.command.RegistryOptions;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +157,46 @@ class OntologyCommandTest {
     }
 
     @Test
+    void fileIsReadByItsContentForUploadsAndForLocalInference() throws IOException {
+        String turtle = new String(CaseStudy.ontology().document(), StandardCharsets.UTF_8);
+        String trig = turtle + ":extra { :Obra rdfs:seeAlso <http://example.org/100%> }\n";
+        Path file = folder.resolve("obras.owl.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write(trig.getBytes(StandardCharsets.UTF_16));
+        }
+        assertThat(tags("--ontology", file.toString())).hasSize(2);
+        Outcome put = run("ontology", "put", file.toString());
+        assertThat(put.out()).contains(IRI + ", stored", "5 concepts");
+        assertThat(put.err()).containsOnlyOnce("<http://example.org/100%>");
+        assertThat(tags("--infer", "registry")).hasSize(2);
+        assertThat(tags("--infer", "client")).hasSize(2);
+        assertThat(run("ontology", "get", IRI).out()).startsWith("# Converted from TriG");
+    }
+
+    @Test
+    void examplesLoadWithoutWarnings() {
+        for (String example : List.of("shop.ttl", "methods.ttl")) {
+            Outcome put = run("ontology", "put", "../examples/shop/" + example, "--json");
+            assertThat(put.json().getAsJsonObject().getAsJsonArray("warnings"))
+                    .allMatch(warning -> warning.getAsString().contains("registered tags use"));
+        }
+    }
+
+    @Test
+    void guessedIriNeverReplacesAnotherOntology() throws IOException {
+        String axiom = "<" + EX + "%s> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + EX + "Obra> .\n";
+        String first = Files.writeString(folder.resolve("first.n3"), axiom.formatted("Jogo"))
+                .toString();
+        String second = Files.writeString(folder.resolve("second"), axiom.formatted("Livro"))
+                .toString();
+        assertThat(run("ontology", "put", first).out()).contains(IRI + ", stored: 1 triple, 2 concepts");
+        assertThat(run("ontology", "put", first).exitCode()).isZero();
+        Outcome refused = run("ontology", "put", second);
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("--iri " + IRI);
+    }
+
+    @Test
     void dryRunReportsWhatWouldChange() {
         JsonObject receipt = run("ontology", "put", obras.toString(), "--dry-run", "--json")
                 .json()
@@ -176,6 +218,8 @@ class OntologyCommandTest {
                 "ontology put ESCAPE --iri urn:x:y | line 2, column",
                 "ontology put NAMELESS | --iri",
                 "ontology put OBRAS --iri nope | IRI",
+                "ontology put OBRAS --format rdfxml | not valid RDF/XML",
+                "ontology put OBRAS --format csv | --format: must be one of turtle",
                 "ontology get nope | IRI"
             },
             delimiter = '|')

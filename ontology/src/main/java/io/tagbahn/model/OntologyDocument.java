@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** An ontology document, exactly as it was uploaded. */
+/** An ontology document, as the registry stores it. */
 public final class OntologyDocument {
 
     private final OntologyInfo info;

@@ -7,7 +7,7 @@ package io.tagbahn.model;
  * @param iri the IRI under which it was uploaded
  * @param contentHash SHA-256 of the document, in hex
  * @param version increases with each upload under this IRI
- * @param concepts number of classes and SKOS concepts that it declares
- * @param properties number of properties that it declares
+ * @param concepts number of classes and SKOS concepts that it defines
+ * @param properties number of properties that it defines
  */
 public record OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties) {}

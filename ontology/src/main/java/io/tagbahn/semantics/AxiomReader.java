@@ -2,7 +2,9 @@
 package io.tagbahn.semantics;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Selects the axioms that one ontology contributes to a closure, and collects warnings about the others. */
 final class AxiomReader {
@@ -16,8 +18,7 @@ final class AxiomReader {
     private final List<Axiom> axioms = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private int reservedCount;
-    private int foreignCount;
-    private String foreignExample = "";
+    private final List<Axiom> foreign = new ArrayList<>();
 
     /** @param blankPrefix keeps this document's blank nodes distinct from those of other documents */
     AxiomReader(Ontology ontology, OntologyScope scope, String blankPrefix) {
@@ -28,7 +29,6 @@ final class AxiomReader {
 
     AxiomReader read() {
         ontology.stated().axioms().forEach(this::accept);
-        summarise();
         return this;
     }
 
@@ -36,30 +36,31 @@ final class AxiomReader {
         return axioms;
     }
 
-    List<String> warnings() {
-        return warnings;
-    }
-
     private void accept(Axiom stated) {
         Axiom axiom = stated.withBlanksOf(blankPrefix);
         if (narrowsReserved(axiom)) {
-            // Giving a reserved term a reserved type only repeats its vocabulary and needs no warning.
-            boolean declaration = axiom.kind() == AxiomKind.TYPE && Vocabulary.isReserved(axiom.object());
-            if (!declaration && ++reservedCount <= WARNINGS_MAX) {
-                warnings.add("ignored, because it redefines a term of a reserved vocabulary: " + axiom.ntriples());
+            if (!isDeclaration(axiom) && ++reservedCount <= WARNINGS_MAX) {
+                warnings.add("ignored, because it redefines a term of a reserved vocabulary: " + shown(axiom));
             }
             return;
         }
         if (isForeign(axiom)) {
-            foreignCount++;
-            if (foreignExample.isEmpty()) {
-                foreignExample = axiom.ntriples();
-            }
+            foreign.add(axiom);
             if (scope == OntologyScope.OWN_NAMESPACE) {
                 return;
             }
         }
         axioms.add(axiom);
+    }
+
+    /** A type such as {@code owl:Class} only repeats the term's own vocabulary, and needs no warning. */
+    private static boolean isDeclaration(Axiom axiom) {
+        return axiom.kind() == AxiomKind.TYPE && Vocabulary.isReserved(axiom.object());
+    }
+
+    /** Hides the labels of blank nodes, which the author has never seen. */
+    private static String shown(Axiom axiom) {
+        return axiom.ntriples().replaceAll("(^| )_:\\S+", "$1[...]");
     }
 
     private static boolean narrowsReserved(Axiom axiom) {
@@ -88,14 +89,33 @@ final class AxiomReader {
         return name.length() == base.length() || base.endsWith("/") || "#/".indexOf(name.charAt(base.length())) >= 0;
     }
 
-    private void summarise() {
+    /** @param definedElsewhere whether another document describes a term */
+    List<String> warnings(Predicate<String> definedElsewhere) {
+        List<String> all = new ArrayList<>(warnings);
         if (reservedCount > WARNINGS_MAX) {
-            warnings.add("and " + (reservedCount - WARNINGS_MAX) + " more axioms about reserved terms ignored");
+            all.add("and " + (reservedCount - WARNINGS_MAX) + " more axioms about reserved terms ignored");
         }
-        if (foreignCount > 0) {
-            String fate = scope == OntologyScope.OWN_NAMESPACE ? "ignored" : "applied";
-            warnings.add(fate + " " + foreignCount + (foreignCount == 1 ? " axiom" : " axioms")
-                    + " about terms outside <" + ontology.iri().value() + ">, such as " + foreignExample);
-        }
+        // If the document's IRI is not the namespace of any term, it is just a name, and new terms are not foreign.
+        Predicate<String> isOthers = foreign.isEmpty() || hasOwnTerms() ? term -> true : definedElsewhere;
+        List<Axiom> reported = scope == OntologyScope.OWN_NAMESPACE
+                ? foreign
+                : foreign.stream()
+                        .filter(axiom -> !isDeclaration(axiom))
+                        .filter(axiom -> (axiom.narrows(axiom.subject()) && isOthers.test(axiom.subject()))
+                                || (axiom.narrows(axiom.object()) && isOthers.test(axiom.object())))
+                        .toList();
+        reported.stream()
+                .min(Comparator.comparing(
+                                (Axiom axiom) -> Axiom.isBlank(axiom.subject()) || Axiom.isBlank(axiom.object()))
+                        .thenComparing(Comparator.naturalOrder()))
+                .ifPresent(example -> all.add((scope == OntologyScope.OWN_NAMESPACE ? "ignored " : "applied ")
+                        + reported.size() + (reported.size() == 1 ? " axiom" : " axioms") + " about terms outside "
+                        + ontology.iri() + ", such as " + shown(example)));
+        return all;
+    }
+
+    private boolean hasOwnTerms() {
+        int nameLength = ontology.iri().value().length();
+        return ontology.stated().subjects().stream().anyMatch(term -> term.length() > nameLength + 1 && isOwn(term));
     }
 }

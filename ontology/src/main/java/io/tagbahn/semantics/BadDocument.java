@@ -11,17 +11,19 @@ final class BadDocument extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String reason;
+    private final long line;
 
-    private BadDocument(String reason) {
+    private BadDocument(long line, String reason) {
         super(reason, null, false, false);
         this.reason = reason;
+        this.line = line;
     }
 
     static BadDocument at(long line, long column, String reason) {
         if (line < 1) {
-            return new BadDocument(reason);
+            return new BadDocument(0, reason);
         }
-        return new BadDocument("line " + line + (column < 1 ? "" : ", column " + column) + ": " + reason);
+        return new BadDocument(line, "line " + line + (column < 1 ? "" : ", column " + column) + ": " + reason);
     }
 
     /** Creates an error with the line and column of a text offset. */
@@ -30,7 +32,7 @@ final class BadDocument extends RuntimeException {
         long column = 1;
         for (int i = 0; i < offset; i++) {
             char c = text.charAt(i);
-            if (c == '\n') {
+            if (c == '\n' || (c == '\r' && (i + 1 == text.length() || text.charAt(i + 1) != '\n'))) {
                 line++;
                 column = 1;
             } else if (!Character.isLowSurrogate(c)) {
@@ -41,7 +43,12 @@ final class BadDocument extends RuntimeException {
     }
 
     static BadDocument anywhere(String reason) {
-        return new BadDocument(reason);
+        return new BadDocument(0, reason);
+    }
+
+    /** Returns the line of the error, or 0 if it is not known. */
+    long line() {
+        return line;
     }
 
     InvalidArgument asInvalidArgument() {

@@ -63,6 +63,14 @@ public final class Closure {
         List<String> allWarnings = new ArrayList<>();
         List<Axiom> allAxioms = new ArrayList<>(derived);
         Set<Iri> seen = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (Ontology ontology : ordered) {
+            for (String subject : ontology.stated().subjects()) {
+                if (!mentioned.add(subject)) {
+                    shared.add(subject);
+                }
+            }
+        }
         for (int i = 0; i < ordered.size(); i++) {
             Ontology ontology = ordered.get(i);
             if (!seen.add(ontology.iri())) {
@@ -70,8 +78,9 @@ public final class Closure {
             }
             AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
             allAxioms.addAll(reader.axioms());
-            reader.warnings().forEach(warning -> allWarnings.add(ontology.iri() + ": " + warning));
-            mentioned.addAll(ontology.stated().subjects());
+            Set<String> subjects = ontology.stated().subjects();
+            reader.warnings(term -> (subjects.contains(term) ? shared : mentioned).contains(term))
+                    .forEach(warning -> allWarnings.add(ontology.iri() + ": " + warning));
             ontology.stated()
                     .domains()
                     .forEach((property, classes) -> domains.computeIfAbsent(property, fresh -> new HashSet<>())

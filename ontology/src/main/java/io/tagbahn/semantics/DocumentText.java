@@ -25,7 +25,8 @@ final class DocumentText {
         }
         out.flip();
         if (result.isError()) {
-            throw BadDocument.at(out, out.length(), "invalid bytes: not " + charset.name());
+            throw BadDocument.at(
+                    out, out.length(), "invalid bytes: not " + charset.name() + "; save the file as UTF-8");
         }
         // Strip the byte order mark.
         return out.length() > 0 && out.charAt(0) == '\uFEFF'

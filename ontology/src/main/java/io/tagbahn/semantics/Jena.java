@@ -12,28 +12,75 @@ import org.apache.jena.http.HttpEnv;
 import org.apache.jena.riot.RIOT;
 import org.apache.jena.sys.JenaSystem;
 
-/**
- * Initializes Jena on first use, which takes most of a second, and disables its network access: Jena's default HTTP
- * client rejects every request in this process.
- */
+/** Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena. */
 public final class Jena {
 
-    /** Rejects every request before it connects. */
-    static final HttpClient NO_NETWORK =
-            HttpClient.newBuilder().proxy(new Refusal()).build();
+    /** One class each of jena-core and jena-arq. */
+    private static final List<String> CLASSES = List.of("org.apache.jena.graph.Node", "org.apache.jena.riot.RIOT");
 
-    static {
-        JenaSystem.init();
-        RIOT.init();
-        HttpEnv.setDftHttpClient(NO_NETWORK);
-    }
+    private static final boolean PRESENT = CLASSES.stream().allMatch(Jena::isPresent);
 
     private Jena() {}
 
-    /** Initializes Jena. Later calls do nothing. */
-    public static void start() {}
+    /**
+     * Checks that Jena is on the class path, without initializing it.
+     *
+     * @throws IllegalStateException if it is not; the message names the dependency
+     */
+    public static void require() {
+        if (!PRESENT) {
+            throw new IllegalStateException("reading ontologies and inference in the client need Apache Jena: add the"
+                    + " dependency org.apache.jena:jena-arq, or remove its exclusion from the Tagbahn dependency");
+        }
+    }
 
-    private static final class Refusal extends ProxySelector {
+    /**
+     * Initializes Jena, and changes none of its settings. Later calls do nothing.
+     *
+     * @throws IllegalStateException if Jena is not on the class path
+     */
+    public static void start() {
+        require();
+        Initialized.ensure();
+    }
+
+    /**
+     * Initializes Jena and makes its default HTTP client reject every request in this process. This is a node's second
+     * line of defence; parsing fetches nothing either way. A library must not call it.
+     */
+    public static void startOffline() {
+        start();
+        Offline.ensure();
+    }
+
+    private static boolean isPresent(String className) {
+        try {
+            Class.forName(className, false, Jena.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException | NoClassDefFoundError e) {
+            return false;
+        }
+    }
+
+    private static final class Initialized {
+
+        static {
+            JenaSystem.init();
+            RIOT.init();
+        }
+
+        static void ensure() {}
+    }
+
+    /** Rejects every request before it connects. */
+    private static final class Offline extends ProxySelector {
+
+        static {
+            HttpEnv.setDftHttpClient(
+                    HttpClient.newBuilder().proxy(new Offline()).build());
+        }
+
+        static void ensure() {}
 
         @Override
         public List<Proxy> select(URI uri) {

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -29,11 +31,22 @@ public final class Ontology {
             OWL.FunctionalProperty.asNode(),
             OWL.InverseFunctionalProperty.asNode());
 
+    private static final Set<AxiomKind> PROPERTY_AXIOMS =
+            Set.of(AxiomKind.SUB_PROPERTY_OF, AxiomKind.EQUIVALENT_PROPERTY, AxiomKind.INVERSE_OF);
+    private static final Set<AxiomKind> CONCEPT_AXIOMS = Set.of(
+            AxiomKind.SUB_CLASS_OF,
+            AxiomKind.EQUIVALENT_CLASS,
+            AxiomKind.INTERSECTION_OF,
+            AxiomKind.UNION_OF,
+            AxiomKind.BROADER,
+            AxiomKind.NARROWER);
+
     private final Iri iri;
     private final String contentHash;
     private final @Nullable Graph graph;
     private final int triples;
     private final StatedAxioms stated;
+    private final Set<String> informalNamespaces;
     private final int concepts;
     private final int properties;
     private final List<String> imports;
@@ -46,28 +59,18 @@ public final class Ontology {
         this.graph = graph;
         this.triples = graph.size();
         this.stated = StatedAxioms.of(graph);
-        Set<Node> conceptNodes = new HashSet<>();
-        Set<Node> propertyNodes = new HashSet<>();
-        for (Triple triple : triples(graph, RDF.type.asNode())) {
-            if (triple.getSubject().isURI() && CONCEPT_TYPES.contains(triple.getObject())) {
-                conceptNodes.add(triple.getSubject());
-            }
-            if (triple.getSubject().isURI() && PROPERTY_TYPES.contains(triple.getObject())) {
-                propertyNodes.add(triple.getSubject());
-            }
-        }
-        this.concepts = conceptNodes.size();
-        this.properties = propertyNodes.size();
+        this.informalNamespaces =
+                CONCEPT_TYPES.stream().anyMatch(type -> !named(graph, type).isEmpty())
+                        ? Set.of()
+                        : stated.subjects().stream().map(Vocabulary::namespace).collect(Collectors.toSet());
+        this.concepts = count(graph, CONCEPT_TYPES, CONCEPT_AXIOMS);
+        this.properties = count(graph, PROPERTY_TYPES, PROPERTY_AXIOMS);
         this.imports = triples(graph, OWL.imports.asNode()).stream()
                 .map(triple -> triple.getObject().toString())
                 .distinct()
                 .sorted()
                 .toList();
-        this.names = graph.find(Node.ANY, RDF.type.asNode(), OWL.Ontology.asNode())
-                .mapWith(Triple::getSubject)
-                .filterKeep(Node::isURI)
-                .mapWith(Node::getURI)
-                .toList();
+        this.names = named(graph, OWL.Ontology.asNode());
         List<String> all = new ArrayList<>(parserWarnings);
         for (String imported : imports) {
             all.add("imports <" + imported
@@ -76,12 +79,26 @@ public final class Ontology {
         this.warnings = List.copyOf(all);
     }
 
+    /** Counts the terms that have one of the types, and the document's own untyped terms in axioms of these kinds. */
+    private int count(Graph source, Set<Node> types, Set<AxiomKind> kinds) {
+        Set<String> terms = new HashSet<>();
+        types.forEach(type -> terms.addAll(named(source, type)));
+        stated.axioms().stream()
+                .filter(axiom -> kinds.contains(axiom.kind()))
+                .flatMap(axiom -> Stream.of(axiom.subject(), axiom.object()))
+                .filter(term -> (stated.subjects().contains(term) || introduces(term)) && !Vocabulary.isReserved(term))
+                .filter(term -> !source.contains(Vocabulary.node(term), RDF.type.asNode(), Node.ANY))
+                .forEach(terms::add);
+        return terms.size();
+    }
+
     private Ontology(Ontology of) {
         this.iri = of.iri;
         this.contentHash = of.contentHash;
         this.graph = null;
         this.triples = of.triples;
         this.stated = of.stated;
+        this.informalNamespaces = of.informalNamespaces;
         this.concepts = of.concepts;
         this.properties = of.properties;
         this.imports = of.imports;
@@ -108,12 +125,12 @@ public final class Ontology {
         return triples;
     }
 
-    /** Returns the number of classes and SKOS concepts that the document declares. */
+    /** Returns the number of classes and SKOS concepts that the document defines, with or without a declaration. */
     public int concepts() {
         return concepts;
     }
 
-    /** Returns the number of properties that the document declares. */
+    /** Returns the number of properties that the document defines, with or without a declaration. */
     public int properties() {
         return properties;
     }
@@ -128,9 +145,14 @@ public final class Ontology {
         return names;
     }
 
-    /** Returns human-readable parser warnings and notes about imports. */
+    /** Returns human-readable warnings about likely mistakes, and notes about imports. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** A document that declares no class introduces the terms of its own namespaces just by using them. */
+    boolean introduces(String term) {
+        return informalNamespaces.contains(Vocabulary.namespace(term));
     }
 
     StatedAxioms stated() {
@@ -147,6 +169,15 @@ public final class Ontology {
             throw new IllegalStateException("the triples of " + iri + " are not kept");
         }
         return graph;
+    }
+
+    /** Returns the IRIs that have a type. */
+    static List<String> named(Graph graph, Node type) {
+        return graph.find(Node.ANY, RDF.type.asNode(), type)
+                .mapWith(Triple::getSubject)
+                .filterKeep(Node::isURI)
+                .mapWith(Node::getURI)
+                .toList();
     }
 
     private static List<Triple> triples(Graph graph, Node predicate) {

@@ -41,15 +41,26 @@ final class OntologyLint {
     private void unknownTerms() {
         Set<String> unknown = new TreeSet<>();
         for (Axiom axiom : ontology.stated().axioms()) {
-            for (String name : List.of(axiom.subject(), axiom.object())) {
-                if (!Axiom.isBlank(name) && !closure.defines(name)) {
-                    unknown.add(name);
-                }
+            String name = axiom.object();
+            if (!Axiom.isBlank(name)
+                    && !closure.defines(name)
+                    && !name.startsWith(Vocabulary.SKOS)
+                    && (!ontology.introduces(name) || looksMisspelt(axiom))) {
+                unknown.add(name);
             }
         }
         if (!unknown.isEmpty()) {
-            found.add("uses " + unknown.size() + " terms that no ontology defines, such as " + listed(unknown));
+            found.add(
+                    unknown.size() == 1
+                            ? "uses a term that no ontology defines: " + listed(unknown)
+                            : "uses " + unknown.size() + " terms that no ontology defines, such as " + listed(unknown));
         }
+    }
+
+    private boolean looksMisspelt(Axiom axiom) {
+        return closure.probablyMeant(new Iri(axiom.object()))
+                .filter(meant -> !closure.isUnder(meant, new Iri(axiom.object())))
+                .isPresent();
     }
 
     private void cycles() {

@@ -5,6 +5,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.apache.jena.datatypes.BaseDatatype;
 import org.apache.jena.datatypes.RDFDatatype;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -12,8 +16,9 @@ import org.apache.jena.riot.system.FactoryRDFStd;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the Jena nodes of one document. Rejects IRIs that would be invalid as tags, and numbers blank nodes in
- * document order, so that every parse gives the same names.
+ * Creates the Jena nodes of one document. Finds IRIs that would be invalid as tags: a strict parse rejects them, and a
+ * lenient one asks for the {@link #defect}. Numbers blank nodes in document order, so that every parse gives the same
+ * names.
  */
 final class RdfTerms extends FactoryRDFStd {
 
@@ -23,76 +28,127 @@ final class RdfTerms extends FactoryRDFStd {
     /** Characters of an overlong IRI to show in the error. */
     private static final int SHOWN_CHARS = 100;
 
+    private static final Pattern LANGUAGE_TAG = Pattern.compile("[A-Za-z]++(?:-[A-Za-z0-9]++)*+");
+
     private final long iriCharsMax;
+    private final boolean isLenient;
+    private final UnaryOperator<String> datatypes;
+    private final Map<String, BadIri> defects = new HashMap<>();
     private final Map<String, Node> checked = new HashMap<>();
     private final Map<String, Node> blanks = new HashMap<>();
     private int blankCount;
     private long iriChars;
     private @Nullable BadIri refused;
 
-    /** @param iriCharsMax maximum total length of all IRIs */
-    RdfTerms(long iriCharsMax) {
+    /**
+     * @param iriCharsMax maximum total length of all IRIs
+     * @param datatypes resolves a datatype IRI that the parser has left relative
+     */
+    RdfTerms(long iriCharsMax, Strictness strictness, UnaryOperator<String> datatypes) {
         this.iriCharsMax = iriCharsMax;
+        this.isLenient = strictness == Strictness.LENIENT;
+        this.datatypes = datatypes;
     }
 
-    /** The first rejected IRI. It is recorded because a parser may replace the exception with its own. */
-    record BadIri(String iri, String reason) {}
+    /** An invalid IRI, or the start of an overlong one, and what is wrong with it. */
+    record BadIri(String iri, String reason) {
 
+        @Override
+        public String toString() {
+            return "<" + Warnings.shown(iri) + "> " + reason;
+        }
+    }
+
+    /** Returns the first rejected IRI. It is recorded because a parser may replace the exception with its own. */
     @Nullable
     BadIri refused() {
         return refused;
     }
 
+    /** Returns what is wrong with a node of a lenient parse, or null if it can be stored. */
+    @Nullable
+    BadIri defect(Node node) {
+        if (node.isTripleTerm()) {
+            return new BadIri("<...>", "is a triple within a triple");
+        }
+        if (defects.isEmpty() || node.isBlank()) {
+            return null;
+        }
+        return defects.get(node.isLiteral() ? node.getLiteralDatatypeURI() : node.getURI());
+    }
+
+    static boolean isLanguageTag(String tag) {
+        return LANGUAGE_TAG.matcher(tag).matches();
+    }
+
+    /** Returns why an IRI is not allowed in a document, if it is not. */
+    static Optional<BadIri> problem(String iri) {
+        if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
+            return Optional.of(new BadIri(
+                    iri.substring(0, SHOWN_CHARS),
+                    "begins an IRI of " + iri.length() + " characters, which exceeds the limit of "
+                            + OntologyLimits.IRI_CHARS_MAX));
+        }
+        try {
+            new Iri(iri);
+            return Optional.empty();
+        } catch (InvalidArgument e) {
+            return Optional.of(new BadIri(iri, e.reason()));
+        }
+    }
+
     @Override
-    public Node createURI(String iri) {
-        Node known = checked.get(iri);
+    public Node createURI(String written) {
+        Node known = checked.get(written);
         if (known != null) {
             return known;
         }
-        checkLength(iri);
-        try {
-            new Iri(iri);
-        } catch (InvalidArgument e) {
-            throw refuse(iri, e);
+        String iri = unmasked(written);
+        Optional<BadIri> problem = problem(iri);
+        if (problem.isPresent() && !isLenient) {
+            throw refuse(problem.get());
         }
+        iriChars += iri.length();
+        if (iriChars > iriCharsMax) {
+            throw refuse(new BadIri(
+                    iri,
+                    "is one IRI too many: expanded, the document's IRIs have more than " + iriCharsMax
+                            + " characters in total, the limit for a document of this size"));
+        }
+        problem.ifPresent(defect -> defects.put(iri, defect));
         Node node = NodeFactory.createURI(iri);
         if (checked.size() < CHECKED_MAX) {
-            checked.put(iri, node);
+            checked.put(written, node);
         }
         return node;
     }
 
-    private void checkLength(String iri) {
-        iriChars += iri.length();
-        if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
-            throw refuse(
-                    iri.substring(0, SHOWN_CHARS),
-                    new InvalidArgument(
-                            "iri",
-                            "begins an IRI of " + iri.length() + " characters, which exceeds the limit of "
-                                    + OntologyLimits.IRI_CHARS_MAX));
+    private InvalidArgument refuse(BadIri iri) {
+        if (refused == null) {
+            refused = iri;
         }
-        if (iriChars > iriCharsMax) {
-            throw refuse(
-                    iri,
-                    new InvalidArgument(
-                            "iri",
-                            "is one IRI too many: expanded, the document's IRIs have more than " + iriCharsMax
-                                    + " characters in total, the limit for a document of this size"));
-        }
+        return new InvalidArgument("iri", iri.reason());
     }
 
-    private InvalidArgument refuse(String iri, InvalidArgument why) {
-        if (refused == null) {
-            refused = new BadIri(iri, why.reason());
-        }
-        return why;
+    private String unmasked(String text) {
+        return isLenient ? IriMask.unmask(text) : text;
     }
 
     @Override
     public Node createTypedLiteral(String lexical, RDFDatatype datatype) {
-        createURI(datatype.getURI());
-        return super.createTypedLiteral(lexical, datatype);
+        String iri = createURI(datatypes.apply(datatype.getURI())).getURI();
+        return super.createTypedLiteral(
+                unmasked(lexical), iri.equals(datatype.getURI()) ? datatype : new BaseDatatype(iri));
+    }
+
+    @Override
+    public Node createStringLiteral(String lexical) {
+        return super.createStringLiteral(unmasked(lexical));
+    }
+
+    @Override
+    public Node createLangLiteral(String lexical, String language) {
+        return super.createLangLiteral(unmasked(lexical), language);
     }
 
     @Override

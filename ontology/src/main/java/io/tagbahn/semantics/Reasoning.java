@@ -23,7 +23,6 @@ import org.apache.jena.reasoner.rulesys.OWLMicroReasonerFactory;
 import org.apache.jena.reasoner.rulesys.RDFSRuleReasonerFactory;
 import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.sparql.graph.GraphFactory;
-import org.apache.jena.sys.JenaSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,10 +74,6 @@ public final class Reasoning {
                 (?s owl:onProperty ?p) -> (?r rdfs:subClassOf ?s)]
             """;
 
-    static {
-        JenaSystem.init();
-    }
-
     private final Optional<RuleSet> rules;
     private final Optional<Graph> model;
     private final ReasoningLimits limits;
@@ -91,7 +86,8 @@ public final class Reasoning {
 
     /** Jena's RDFS reasoner. */
     public static Reasoning rdfs() {
-        return of(RDFSRuleReasonerFactory.theInstance().create(null));
+        Jena.start();
+        return of(Reasoners.rdfs());
     }
 
     /**
@@ -99,8 +95,8 @@ public final class Reasoning {
      * someValuesFrom} and {@code allValuesFrom} restrictions.
      */
     public static Reasoning owl() {
-        return of(
-                new OWLMicroReasoner(OWLMicroReasonerFactory.theInstance()).addRules(Rule.parseRules(CLASSIFICATION)));
+        Jena.start();
+        return of(Reasoners.owl());
     }
 
     /**
@@ -109,6 +105,7 @@ public final class Reasoning {
      * @throws InvalidArgument if the file is unreadable or broken; the message gives the file, the line and the cause
      */
     public static Reasoning rules(Path file) {
+        Jena.start();
         try (InputStream in = Files.newInputStream(file)) {
             return rules(file.toString(), in.readNBytes(RulesReader.BYTES_MAX + 1));
         } catch (NoSuchFileException e) {
@@ -124,7 +121,8 @@ public final class Reasoning {
      * @param name identifies the document in error messages
      */
     public static Reasoning rules(String name, byte[] document) {
-        return of(new GenericRuleReasoner(RulesReader.read(name, document)));
+        Jena.start();
+        return of(Reasoners.rules(name, document));
     }
 
     /**
@@ -134,6 +132,7 @@ public final class Reasoning {
      * @throws InvalidArgument for any other reasoner, and for rules with side effects or custom builtins
      */
     public static Reasoning of(Reasoner reasoner) {
+        Jena.start();
         return new Reasoning(Optional.of(RuleSet.of(reasoner)), Optional.empty(), ReasoningLimits.DEFAULT);
     }
 
@@ -144,6 +143,7 @@ public final class Reasoning {
      * @throws InvalidArgument as {@link #of(Reasoner)} does
      */
     public static Reasoning of(Model model) {
+        Jena.start();
         Graph graph = model.getGraph();
         Optional<RuleSet> rules =
                 graph instanceof InfGraph inferred ? Optional.of(RuleSet.of(inferred.getReasoner())) : Optional.empty();
@@ -194,6 +194,23 @@ public final class Reasoning {
                     derived.unsatisfiable().stream().limit(CLASSES_LOGGED_MAX).toList());
         }
         return Closure.withDerived(all, scope, derived.axioms());
+    }
+
+    /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */
+    private static final class Reasoners {
+
+        static Reasoner rdfs() {
+            return RDFSRuleReasonerFactory.theInstance().create(null);
+        }
+
+        static Reasoner owl() {
+            return new OWLMicroReasoner(OWLMicroReasonerFactory.theInstance())
+                    .addRules(Rule.parseRules(CLASSIFICATION));
+        }
+
+        static Reasoner rules(String name, byte[] document) {
+            return new GenericRuleReasoner(RulesReader.read(name, document));
+        }
     }
 
     private Ontology copy(String iri, Graph source) {

@@ -101,16 +101,11 @@ final class TermSuggester {
         if (letters > 2 || (letters > 0 && name.length() < 4)) {
             return Integer.MAX_VALUE;
         }
-        boolean sameNamespace = namespace(iri).equals(namespace(term));
+        boolean sameNamespace = Vocabulary.namespace(iri).equals(Vocabulary.namespace(term));
         if (!sameNamespace && letters > 0) {
             return Integer.MAX_VALUE;
         }
         return letters + (sameNamespace ? 0 : 4);
-    }
-
-    private static String namespace(String iri) {
-        int at = Math.max(iri.lastIndexOf('#'), Math.max(iri.lastIndexOf('/'), iri.lastIndexOf(':')));
-        return iri.substring(0, at + 1);
     }
 
     /** Returns the Levenshtein distance, capped at three. */

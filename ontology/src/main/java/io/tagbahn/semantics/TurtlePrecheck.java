@@ -3,27 +3,87 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks Turtle or N-Triples before Jena parses it, and rejects what that parser would wrongly accept or crash on.
  *
  * <p>This covers nesting that would overflow the stack, escapes that are not valid Unicode (the tokenizer turns them
  * into replacement characters), {@code <_:b>} as a blank node, IRIs that a browser would execute, and quoted triples.
+ * A lenient check also takes TriG and N-Quads, {@linkplain IriMask masks} malformed IRIs, and notices truncation.
  */
 final class TurtlePrecheck {
 
+    /** Anything in angle brackets on one line. */
+    private static final Pattern BRACKETED = Pattern.compile("<((?!_:)[^<>\\n\\r]*+)>");
+
+    private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|U\\p{XDigit}{8})");
+    /** The only statements that need no final dot. */
+    private static final Pattern DIRECTIVE = Pattern.compile("(?i)\\s*+(prefix|base)\\b[^<]*+<[^>]*+>");
+
     private final String text;
     private final int nestingMax;
+    private final boolean isLenient;
+    private final StringBuilder repaired = new StringBuilder();
+    /** The text before this offset is in {@link #repaired}. */
+    private int copied;
+
     private int nesting;
     private int at;
+    private int lastTokenEnd;
+    private boolean hasGraphs;
+    private boolean hasComment;
 
-    private TurtlePrecheck(String text, int nestingMax) {
+    /** A text for Jena, whether it has graphs in braces, and the error if its last statement is unfinished. */
+    record Repaired(String text, boolean hasGraphs, Optional<BadDocument> truncation) {}
+
+    private TurtlePrecheck(String text, int nestingMax, Strictness strictness) {
         this.text = text;
         this.nestingMax = nestingMax;
+        this.isLenient = strictness == Strictness.LENIENT;
     }
 
     static void check(String text, int nestingMax) {
-        new TurtlePrecheck(text, nestingMax).run();
+        new TurtlePrecheck(text, nestingMax, Strictness.STRICT).run();
+    }
+
+    /** Checks leniently. */
+    static Repaired repair(String text, int nestingMax, Warnings warnings) {
+        TurtlePrecheck check = new TurtlePrecheck(text, nestingMax, Strictness.LENIENT);
+        check.run();
+        if (check.hasComment && text.indexOf('\n') < 0 && text.indexOf('\r') < 0) {
+            warnings.add(
+                    "comments",
+                    "the document has no line breaks, so everything after the first comment sign is ignored;"
+                            + " with curl, use --data-binary instead of -d");
+        }
+        String repaired = check.copied == 0
+                ? text
+                : check.repaired.append(text, check.copied, text.length()).toString();
+        return new Repaired(repaired, check.hasGraphs, check.truncation());
+    }
+
+    /** Jena accepts a last statement without its dot, even if the document stops in the middle of a name. */
+    private Optional<BadDocument> truncation() {
+        if (lastTokenEnd == 0 || (nesting <= 0 && ".}".indexOf(text.charAt(lastTokenEnd - 1)) >= 0)) {
+            return Optional.empty();
+        }
+        int lineStart =
+                Math.max(text.lastIndexOf('\n', lastTokenEnd - 1), text.lastIndexOf('\r', lastTokenEnd - 1)) + 1;
+        if (nesting <= 0
+                && DIRECTIVE.matcher(text).region(lineStart, lastTokenEnd).matches()) {
+            return Optional.empty();
+        }
+        String cause = nesting > 0 ? "a bracket is not closed" : "the last statement has no final dot";
+        return Optional.of(error(lastTokenEnd, cause + "; the document may be truncated"));
+    }
+
+    private void replace(int end, String replacement) {
+        repaired.append(text, copied, at).append(replacement);
+        copied = end;
+        at = end;
     }
 
     private void run() {
@@ -38,11 +98,40 @@ final class TurtlePrecheck {
                     nesting--;
                     at++;
                 }
-                case '{', '}' -> throw error(at, "'" + c + "' (graphs and annotations are not Turtle 1.1)");
+                case '{', '}' -> brace(c);
                 // An escape in a local name: the next character is neither a bracket nor the start of a comment.
                 case '\\' -> at += 2;
-                default -> at++;
+                default -> {
+                    if (isLenient && isStraySpace(c)) {
+                        replace(at + 1, " ");
+                        continue;
+                    }
+                    at++;
+                }
             }
+            if (c != '#' && c != ' ' && c != '\t' && c != '\n' && c != '\r' && c != '\f') {
+                lastTokenEnd = Math.min(at, text.length());
+            }
+        }
+    }
+
+    /** A no-break space from a web page, the byte order mark of a concatenated file, or the end-of-file mark of DOS. */
+    private boolean isStraySpace(char c) {
+        return c == '\u00A0'
+                || (c == '\uFEFF' && at > 0 && text.charAt(at - 1) <= ' ')
+                || (c == '\u001A' && at == text.length() - 1);
+    }
+
+    private void brace(char c) {
+        if (!isLenient || text.startsWith("{|", at)) {
+            throw error(at, "'" + c + "' (graphs and annotations are not Turtle 1.1)");
+        }
+        hasGraphs = true;
+        if (c == '{') {
+            open();
+        } else {
+            nesting--;
+            at++;
         }
     }
 
@@ -54,6 +143,7 @@ final class TurtlePrecheck {
     }
 
     private void skipComment() {
+        hasComment = true;
         while (at < text.length() && text.charAt(at) != '\n' && text.charAt(at) != '\r') {
             at++;
         }
@@ -63,6 +153,9 @@ final class TurtlePrecheck {
         int start = at;
         if (text.startsWith("<<", at)) {
             throw error(at, "'<<' (triples within triples are not Turtle 1.1)");
+        }
+        if (isLenient && maskIri()) {
+            return;
         }
         StringBuilder value = new StringBuilder();
         at++;
@@ -85,6 +178,25 @@ final class TurtlePrecheck {
             }
         }
         checkIri(value.toString(), start);
+    }
+
+    /** Skips an IRI, and masks it if needed. Returns false if it is left to the strict check. */
+    private boolean maskIri() {
+        Matcher bracketed = BRACKETED.matcher(text).region(at, text.length());
+        if (!bracketed.lookingAt()) {
+            return false;
+        }
+        String iri = bracketed.group(1);
+        if (iri.indexOf('\\') >= 0 && UNICODE_ESCAPE.matcher(iri).find()) {
+            return false;
+        }
+        String masked = IriMask.mask(iri);
+        if (masked.equals(iri) || RdfTerms.problem(iri).isEmpty()) {
+            at = bracketed.end();
+        } else {
+            replace(bracketed.end(), "<" + masked + ">");
+        }
+        return true;
     }
 
     private void checkIri(String iri, int start) {

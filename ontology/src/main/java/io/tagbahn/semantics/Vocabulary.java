@@ -20,6 +20,12 @@ final class Vocabulary {
                 && (iri.startsWith(RDF) || iri.startsWith(RDFS) || iri.startsWith(OWL) || iri.startsWith(XSD));
     }
 
+    /** Returns an IRI up to and including its last {@code #}, {@code /} or {@code :}. */
+    static String namespace(String iri) {
+        return iri.substring(
+                0, Math.max(iri.lastIndexOf('#'), Math.max(iri.lastIndexOf('/'), iri.lastIndexOf(':'))) + 1);
+    }
+
     static Node node(String iri) {
         return NodeFactory.createURI(iri);
     }

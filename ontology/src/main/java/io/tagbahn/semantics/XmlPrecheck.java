@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.model.Iri;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
+import org.apache.jena.irix.IRIException;
+import org.apache.jena.irix.IRIx;
 import org.jspecify.annotations.Nullable;
 import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
@@ -30,11 +38,25 @@ import org.xml.sax.ext.Locator2;
  */
 final class XmlPrecheck {
 
-    /** Maximum entity references per document. */
+    /** Maximum entity references per stored document. */
     static final int ENTITY_REFERENCES_MAX = 20_000;
 
-    /** Maximum total length of a document's expanded entities. */
+    /** Maximum total length of a stored document's expanded entities. */
     static final int ENTITY_CHARACTERS_MAX = 2_000_000;
+
+    /** A user's file may have one entity reference for every two characters, up to this number. */
+    private static final int FILE_REFERENCES_MAX = 5_000_000;
+
+    /** The entities of a user's file may expand to this many times its length, up to the size limit. */
+    private static final long FILE_EXPANSION_FACTOR = 8;
+
+    /** Maximum entities of a user's file that refer to other entities. This bounds the parser's recursion. */
+    private static final int NESTED_ENTITIES_MAX = 100;
+
+    /** Maximum total length of the resolved {@code xml:base} and relative {@code rdf:datatype} values of a file. */
+    private static final int RESOLVED_CHARS_MAX = 64 << 20;
+
+    private static final Pattern LEADING_SPACE = Pattern.compile("^(\\s++)(<\\?xml\\s[^>]*+>)");
 
     /**
      * Maximum element nesting. Jena's parser runs under the JVM's limits, which are 100 levels and 200 attributes since
@@ -50,29 +72,61 @@ final class XmlPrecheck {
 
     private XmlPrecheck() {}
 
-    /** Checks a document and returns its text without DOCTYPE and entities. */
+    /**
+     * A text without DOCTYPE and entities.
+     *
+     * @param datatypes resolves the relative {@code rdf:datatype} values, which Jena does not; call it in document order
+     */
+    record Expanded(String text, UnaryOperator<String> datatypes) {}
+
+    /** Checks a stored document and returns its text without DOCTYPE and entities. */
     static String check(byte[] document, int nestingMax) {
-        Handler handler = new Handler(Math.min(nestingMax, NESTING_MAX));
-        try {
-            reader(handler).parse(new InputSource(new ByteArrayInputStream(document)));
-        } catch (SAXParseException e) {
-            throw BadDocument.at(e.getLineNumber(), e.getColumnNumber(), String.valueOf(e.getMessage()));
-        } catch (SAXException | IOException e) {
-            throw BadDocument.at(handler.line(), handler.column(), String.valueOf(e.getMessage()));
-        }
-        String text = DocumentText.decode(document, handler.charset());
-        return handler.hasDocType ? new EntityExpansion(text, handler.entities).expanded() : text;
+        Handler handler = new Handler(nestingMax, null);
+        InputSource source = new InputSource(new ByteArrayInputStream(document));
+        parse(source, "", handler, ENTITY_REFERENCES_MAX, ENTITY_CHARACTERS_MAX);
+        return handler.expanded(DocumentText.decode(document, handler.charset()));
     }
 
-    private static XMLReader reader(Handler handler) throws SAXException {
+    /** Checks a user's file, with entity limits that grow with its size. Malformed IRIs are left to the caller. */
+    static Expanded expand(String file, Iri base, OntologyLimits limits) {
+        // XML allows nothing before its declaration. Moving the space keeps the line numbers.
+        String text = LEADING_SPACE.matcher(file).replaceFirst("$2$1");
+        Handler handler = new Handler(limits.nestingMax(), base);
+        parse(
+                new InputSource(new StringReader(text)),
+                text,
+                handler,
+                Math.max(ENTITY_REFERENCES_MAX, Math.min(FILE_REFERENCES_MAX, text.length() / 2)),
+                (int) Math.max(
+                        ENTITY_CHARACTERS_MAX, Math.min(limits.bytesMax(), FILE_EXPANSION_FACTOR * text.length())));
+        return new Expanded(handler.expanded(text), handler::datatype);
+    }
+
+    private static void parse(InputSource source, String text, Handler handler, int referencesMax, int charactersMax) {
+        try {
+            reader(handler, Integer.toString(referencesMax), Integer.toString(charactersMax))
+                    .parse(source);
+        } catch (SAXParseException e) {
+            throw error(e, text, e.getLineNumber(), e.getColumnNumber());
+        } catch (SAXException | IOException e) {
+            throw error(e, text, handler.line(), handler.column());
+        }
+    }
+
+    private static BadDocument error(Exception e, String text, long line, long column) {
+        return ParserMessages.error(SourceFormat.RDF_XML, String.valueOf(e.getMessage()), text, line, column);
+    }
+
+    private static XMLReader reader(Handler handler, String referencesMax, String charactersMax) throws SAXException {
         try {
             SAXParserFactory factory = SAXParserFactory.newDefaultInstance();
             factory.setNamespaceAware(true);
             SAXParser parser = factory.newSAXParser();
-            parser.setProperty(LIMIT + "entityExpansionLimit", Integer.toString(ENTITY_REFERENCES_MAX));
-            parser.setProperty(LIMIT + "totalEntitySizeLimit", Integer.toString(ENTITY_CHARACTERS_MAX));
-            parser.setProperty(LIMIT + "maxGeneralEntitySizeLimit", Integer.toString(ENTITY_CHARACTERS_MAX));
-            parser.setProperty(LIMIT + "maxParameterEntitySizeLimit", Integer.toString(ENTITY_CHARACTERS_MAX));
+            parser.setProperty(LIMIT + "entityExpansionLimit", referencesMax);
+            parser.setProperty(LIMIT + "entityReplacementLimit", NO_LIMIT);
+            parser.setProperty(LIMIT + "totalEntitySizeLimit", charactersMax);
+            parser.setProperty(LIMIT + "maxGeneralEntitySizeLimit", charactersMax);
+            parser.setProperty(LIMIT + "maxParameterEntitySizeLimit", charactersMax);
             parser.setProperty(LIMIT + "elementAttributeLimit", Integer.toString(ATTRIBUTES_MAX));
             parser.setProperty(LIMIT + "maxXMLNameLimit", Integer.toString(NAME_CHARACTERS_MAX));
             // The handler checks the depth itself, with a better message.
@@ -83,6 +137,7 @@ final class XmlPrecheck {
             reader.setFeature("http://apache.org/xml/features/nonvalidating/load-external-dtd", false);
             reader.setProperty("http://xml.org/sax/properties/lexical-handler", handler);
             reader.setProperty("http://xml.org/sax/properties/declaration-handler", handler);
+            reader.setProperty("http://apache.org/xml/properties/locale", Locale.ROOT);
             reader.setContentHandler(handler);
             reader.setEntityResolver(handler);
             reader.setErrorHandler(handler);
@@ -101,9 +156,32 @@ final class XmlPrecheck {
         private @Nullable String encoding;
         private boolean hasDocType;
         private int nesting;
+        private int nestedEntities;
+        private long resolvedChars;
+        /** The base IRI of each open element. Empty for a stored document. */
+        private final Deque<String> bases = new ArrayDeque<>();
 
-        Handler(int nestingMax) {
-            this.nestingMax = nestingMax;
+        private final Map<String, Deque<String>> datatypes = new HashMap<>();
+
+        /** @param base the base IRI of a user's file; null for a stored document */
+        Handler(int nestingMax, @Nullable Iri base) {
+            this.nestingMax = Math.min(nestingMax, NESTING_MAX);
+            if (base != null) {
+                bases.push(base.value());
+            }
+        }
+
+        private boolean isLenient() {
+            return !bases.isEmpty();
+        }
+
+        String expanded(String text) {
+            return hasDocType ? new EntityExpansion(text, entities).expanded() : text;
+        }
+
+        String datatype(String written) {
+            Deque<String> resolved = datatypes.get(written);
+            return resolved == null || resolved.isEmpty() ? written : resolved.remove();
         }
 
         long line() {
@@ -135,6 +213,9 @@ final class XmlPrecheck {
         public void internalEntityDecl(String name, String value) {
             if (value.indexOf('<') >= 0) {
                 throw invalid("the entity '" + name + "' contains markup");
+            }
+            if (isLenient() && value.indexOf('&') >= 0 && ++nestedEntities > NESTED_ENTITIES_MAX) {
+                throw invalid("more than " + NESTED_ENTITIES_MAX + " entities refer to other entities");
             }
             // The first declaration binds (XML 1.0, section 4.2).
             entities.putIfAbsent(name, value);
@@ -186,6 +267,10 @@ final class XmlPrecheck {
             if (++nesting > nestingMax) {
                 throw invalid("nested deeper than " + nestingMax + " levels");
             }
+            if (isLenient()) {
+                resolveDatatype(attributes);
+                return;
+            }
             for (int i = 0; i < attributes.getLength(); i++) {
                 switch (attributes.getQName(i)) {
                     case "rdf:about", "rdf:resource", "rdf:datatype", "xml:base" -> checkIri(attributes.getValue(i));
@@ -199,6 +284,33 @@ final class XmlPrecheck {
         @Override
         public void endElement(String uri, String localName, String qName) {
             nesting--;
+            bases.poll();
+        }
+
+        private void resolveDatatype(Attributes attributes) {
+            String base = attributes.getValue("xml:base");
+            bases.push(base == null ? bases.element() : resolved(base));
+            String datatype = attributes.getValue(Vocabulary.RDF, "datatype");
+            if (datatype != null && datatype.indexOf(':') < 0) {
+                datatypes.computeIfAbsent(datatype, fresh -> new ArrayDeque<>()).add(resolved(datatype));
+            }
+        }
+
+        private String resolved(String reference) {
+            if (bases.element().length() > OntologyLimits.IRI_CHARS_MAX) {
+                throw invalid("a base IRI exceeds the limit of " + OntologyLimits.IRI_CHARS_MAX + " characters");
+            }
+            try {
+                String resolved =
+                        IRIx.create(bases.element()).resolve(reference).str();
+                resolvedChars += resolved.length();
+                if (resolvedChars > RESOLVED_CHARS_MAX) {
+                    throw invalid("the base and datatype IRIs have more than " + RESOLVED_CHARS_MAX + " characters");
+                }
+                return resolved;
+            } catch (IRIException e) {
+                return reference;
+            }
         }
 
         private void checkIri(String iri) {

@@ -11,15 +11,24 @@ import io.tagbahn.model.Iri;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.jena.http.HttpEnv;
+import org.apache.jena.query.ARQ;
+import org.apache.jena.riot.Lang;
 import org.apache.jena.riot.RDFDataMgr;
+import org.apache.jena.riot.RiotException;
+import org.apache.jena.riot.system.stream.StreamManager;
 import org.apache.jena.sparql.graph.GraphFactory;
+import org.apache.jena.util.PrintUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +105,8 @@ class NoNetworkTest {
                 "\"file:///etc/hostname\"",
                 "\"relative.jsonld\"")) {
             String document = "{\"@context\":" + context.formatted(address) + ",\"@id\":\"urn:s\",\"x\":{\"x\":1}}";
+            assertThatThrownBy(() -> new OntologyReader().read(utf8(document)))
+                    .hasMessageContaining("nothing is fetched");
             assertThatThrownBy(() -> parse(RdfFormat.JSON_LD, document))
                     .as(document)
                     .isInstanceOf(InvalidArgument.class)
@@ -114,6 +125,10 @@ class NoNetworkTest {
             String document =
                     head.formatted(address) + "<rdf:RDF xmlns:rdf='http://www.w3.org/1999/02/22-rdf-syntax-ns#'/>";
             assertThatThrownBy(() -> parse(RdfFormat.RDF_XML, document)).isInstanceOf(InvalidArgument.class);
+            for (String saved : List.of(document, head.formatted(address) + "<TriX/>")) {
+                assertThatThrownBy(() -> new OntologyReader().read(utf8(saved)))
+                        .hasMessageContaining("nothing is fetched");
+            }
         }
         assertThat(requests).hasValue(0);
     }
@@ -130,11 +145,45 @@ class NoNetworkTest {
     }
 
     @Test
-    void restOfJenaHasNoNetworkAccessEither() {
-        Jena.start();
-        assertThatThrownBy(() -> RDFDataMgr.read(GraphFactory.createDefaultGraph(), address + "/html"))
-                .hasStackTraceContaining("nothing is fetched");
+    void nodeLeavesTheRestOfJenaNoNetworkAccessEither() {
+        HttpClient before = HttpEnv.getDftHttpClient();
+        try {
+            Jena.startOffline();
+            assertThatThrownBy(() -> RDFDataMgr.read(GraphFactory.createDefaultGraph(), address + "/html"))
+                    .hasStackTraceContaining("nothing is fetched");
+        } finally {
+            HttpEnv.setDftHttpClient(before);
+        }
         assertThat(requests).hasValue(0);
+    }
+
+    @Test
+    void libraryLeavesTheApplicationsJenaAsItWas() {
+        Reasoning.rdfs().compile(List.of(parse(RdfFormat.TURTLE, "<#a> a <#b> .")));
+        List<Object> before = globalState();
+        Ontology read = new OntologyReader()
+                .read(utf8("{\"@id\": \"http://example.org/t#a\", \"@type\": \"http://example.org/t#b\"}"))
+                .ontology();
+        Reasoning.owl().compile(List.of(read));
+        Reasoning.rules("rules", utf8("@prefix own: <urn:own:> .\n[(?a own:p ?b) -> (?b own:p ?a)]"))
+                .compile(List.of(read));
+        assertThat(globalState()).isEqualTo(before);
+        assertThat(requests).hasValue(0);
+
+        assertThatThrownBy(() -> RDFDataMgr.read(GraphFactory.createDefaultGraph(), address + "/html", Lang.TURTLE))
+                .as("the stub's page is not Turtle")
+                .isInstanceOf(RiotException.class);
+        assertThat(requests).as("the application's own request").hasValue(1);
+    }
+
+    private static List<Object> globalState() {
+        return List.of(
+                HttpEnv.getDftHttpClient(),
+                StreamManager.get(),
+                List.copyOf(StreamManager.get().locators()),
+                Set.copyOf(ARQ.getContext().keys()),
+                PrintUtil.expandQname("own:p"),
+                Map.copyOf(System.getProperties()));
     }
 
     private void answer(HttpExchange exchange, int status) throws IOException {

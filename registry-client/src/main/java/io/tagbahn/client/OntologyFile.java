@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.SourceFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,13 +42,15 @@ public final class OntologyFile {
     }
 
     /**
-     * Reads a document from a file. The file extension determines the format.
+     * Reads a document from a file, which may be gzip. The registry detects the format from the content; the extension
+     * only sets {@link #format}, which it tries if that fails.
      *
-     * @throws IllegalArgumentException if the extension is not that of a supported format
+     * @throws IllegalArgumentException if the extension is not that of a {@link SourceFormat}
      * @throws UncheckedIOException if the file cannot be read
      */
     public static OntologyFile read(Iri iri, Path file) {
-        RdfFormat format = RdfFormat.ofFileName(file.toString())
+        RdfFormat format = SourceFormat.ofFileName(file.toString())
+                .map(SourceFormat::nearest)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "cannot determine the RDF format of " + file + " from its extension"));
         try {

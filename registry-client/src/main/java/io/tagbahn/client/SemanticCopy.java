@@ -8,6 +8,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
@@ -105,8 +106,13 @@ public final class SemanticCopy implements AutoCloseable {
                 1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
     }
 
-    /** Creates a copy that follows the registry's ontologies. It loads in the background; the first queries wait for it. */
+    /**
+     * Creates a copy that follows the registry's ontologies. It loads in the background; the first queries wait for it.
+     *
+     * @throws IllegalStateException if Jena is not on the class path
+     */
     public static SemanticCopy of(RegistryClient client) {
+        Jena.require();
         return new SemanticCopy(client.runtime(), Optional.empty(), Optional.empty());
     }
 

@@ -13,6 +13,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.Ontology;
@@ -95,6 +96,7 @@ public final class SemanticIndex {
     /**
      * Creates an index over the registry's current ontologies. It does not follow later changes; {@link SemanticCopy} does.
      *
+     * @throws IllegalStateException if Jena is not on the class path
      * @throws RegistryException if the ontologies cannot be fetched
      */
     public static SemanticIndex over(RegistryClient client) {
@@ -127,6 +129,7 @@ public final class SemanticIndex {
     }
 
     private static List<Ontology> fetchOntologies(RegistryClient client) {
+        Jena.require();
         return client.ontologies().list().stream()
                 .map(info -> parse(client.ontologies().get(info.iri())))
                 .toList();

@@ -2,6 +2,13 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.OntologyParser;
+import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SourceFormat;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -27,10 +34,33 @@ final class WithoutJena {
         if (!byName.equals(byTag) || !byName.contains(registration.instance())) {
             throw new AssertionError(byName + " by name, " + byTag + " by tag");
         }
+        List<Runnable> semantic = List.of(
+                () -> SemanticCopy.of(registry),
+                () -> SemanticIndex.over(registry),
+                () -> Reasoning.owl(),
+                () -> Reasoning.rules(Path.of("shop.rules")),
+                () -> new OntologyReader(),
+                () -> new OntologyParser().parse(new Iri(tag), RdfFormat.TURTLE, new byte[0]));
+        semantic.forEach(WithoutJena::checkNamesJena);
+        if (SourceFormat.ofFileName("shop.trig.gz").isEmpty()) {
+            throw new AssertionError("uploading must not need Jena");
+        }
         System.out.println("registered");
         if (arguments[1].equals("wait")) {
             Thread.currentThread().join();
         }
         System.exit(0);
+    }
+
+    private static void checkNamesJena(Runnable use) {
+        try {
+            use.run();
+        } catch (IllegalStateException e) {
+            if (String.valueOf(e.getMessage()).contains("org.apache.jena:jena-arq")) {
+                return;
+            }
+            throw e;
+        }
+        throw new AssertionError("inference started without Jena");
     }
 }

@@ -20,6 +20,10 @@ import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.StorableOntology;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +31,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -101,15 +105,22 @@ public final class OntologyCommand implements Callable<Integer> {
             footer = {"", "Example:", "  tagbahn ontology put shop.ttl --dry-run"})
     public static final class Put extends Subcommand {
 
-        @Parameters(paramLabel = "FILE", description = "Upload this file: .ttl .nt .rdf .owl .xml .jsonld .json.")
+        @Parameters(paramLabel = "FILE", description = "Upload this RDF file, which may be compressed with gzip.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--iri",
                 paramLabel = "IRI",
                 description = "Store the ontology under this IRI, and resolve relative IRIs "
-                        + "against it. Default: the IRI that it declares.")
+                        + "against it. Default: the IRI that it declares, or else its namespace.")
         private @Nullable String iri;
+
+        @Option(
+                names = "--format",
+                paramLabel = "FORMAT",
+                description = "Read the file as turtle, ntriples, rdfxml, jsonld, n3, trig, nquads, trix or rdfjson. "
+                        + "Default: detect the format from the content.")
+        private @Nullable String format;
 
         @Option(names = "--dry-run", description = "Show the effect without changing anything.")
         private boolean dryRun;
@@ -120,18 +131,51 @@ public final class OntologyCommand implements Callable<Integer> {
 
         @Override
         int run(RegistryOntologies ontologies) {
-            byte[] document = OntologyLoader.bytes(file);
-            Iri ontologyIri = Optional.ofNullable(iri)
-                    .map(Subcommand::iri)
-                    .orElseGet(() -> OntologyLoader.nameOf(file, document));
-            OntologyFile put = new OntologyFile(ontologyIri, OntologyLoader.format(file), document);
-            OntologyReceipt receipt = dryRun ? ontologies.dryRun(put) : ontologies.put(put);
+            // Converting here, and not on the node, also works with a registry of an older release.
+            StorableOntology read = read();
+            Ontology ontology = read.ontology();
+            if (read.isIriGuessed() && !dryRun) {
+                checkReplacesNothing(ontologies, ontology);
+            }
+            OntologyFile put = new OntologyFile(ontology.iri(), read.format(), read.document());
+            OntologyReceipt answer = dryRun ? ontologies.dryRun(put) : ontologies.put(put);
+            List<String> warnings = Stream.concat(ontology.warnings().stream(), answer.warnings().stream())
+                    .distinct()
+                    .toList();
+            OntologyReceipt receipt = new OntologyReceipt(answer.info(), warnings, answer.effect());
             if (wantsJson()) {
                 environment().out().json(json(receipt));
             } else {
                 print(receipt);
             }
             return ExitCode.DONE;
+        }
+
+        private StorableOntology read() {
+            OntologyReader reader = new OntologyReader();
+            if (iri != null) {
+                reader = reader.withIri(iri(iri));
+            }
+            try {
+                return (format == null ? reader : reader.withFormat(SourceFormat.named(format))).read(file);
+            } catch (InvalidArgument e) {
+                throw switch (e.field()) {
+                    case "iri" -> new UsageError(file + " " + e.reason() + "; choose an IRI with --iri");
+                    case "format" -> e.at("--format");
+                    default -> e;
+                };
+            }
+        }
+
+        /** An extension of an ontology has the same namespace, and must not replace it by accident. */
+        private void checkReplacesNothing(RegistryOntologies ontologies, Ontology ontology) {
+            if (ontologies.list().stream()
+                    .anyMatch(stored -> stored.iri().equals(ontology.iri())
+                            && !stored.contentHash().equals(ontology.contentHash()))) {
+                throw new UsageError(
+                        file + " declares no ontology, and its namespace is the IRI of a stored one; replace"
+                                + " that with --iri " + ontology.iri().value() + ", or choose another IRI");
+            }
         }
 
         private void print(OntologyReceipt receipt) {
@@ -152,7 +196,7 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology get}. */
     @Command(
             name = "get",
-            description = "Print an ontology as it was uploaded.",
+            description = "Print an ontology as it is stored.",
             footer = {"", "Example:", "  tagbahn ontology get https://shop.example/ns"})
     public static final class Get extends Subcommand {
 

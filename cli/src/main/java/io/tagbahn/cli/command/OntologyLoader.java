@@ -1,90 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
-import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyLimits;
-import io.tagbahn.semantics.OntologyParser;
-import io.tagbahn.semantics.RdfFormat;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.tagbahn.semantics.OntologyReader;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
 
-/** Reads ontologies from files. */
+/** Reads the ontology files for inference in the client. */
 final class OntologyLoader {
-
-    private static final int BYTES_MAX = OntologyLimits.DEFAULT.bytesMax();
 
     private OntologyLoader() {}
 
     /**
-     * Parses each distinct file.
+     * Reads each distinct file, under the IRI that {@code ontology put} would give it. A file that has no IRI of its own
+     * is named after its path.
      *
      * @throws InvalidArgument with the file name and, for a syntax error, the line and column
      */
     static List<Ontology> read(List<Path> files) {
-        return new LinkedHashSet<>(files.stream()
-                        .map(file -> file.toAbsolutePath().normalize())
-                        .toList())
-                .stream().map(OntologyLoader::read).toList();
+        Map<Iri, Ontology> read = new LinkedHashMap<>();
+        files.stream().map(file -> file.toAbsolutePath().normalize()).distinct().forEach(file -> {
+            Ontology ontology = underOwnIri(file)
+                    .filter(named -> !read.containsKey(named.iri()))
+                    .orElseGet(() -> new OntologyReader()
+                            .withIri(new Iri(file.toUri().toString()))
+                            .read(file)
+                            .ontology());
+            read.put(ontology.iri(), ontology);
+        });
+        return List.copyOf(read.values());
     }
 
-    private static Ontology read(Path file) {
-        format(file); // report an unknown extension before a missing file
-        return parse(file, bytes(file));
-    }
-
-    private static Ontology parse(Path file, byte[] document) {
+    private static Optional<Ontology> underOwnIri(Path file) {
         try {
-            return new OntologyParser().parse(new Iri(file.toUri().toString()), format(file), document);
+            return Optional.of(new OntologyReader().read(file).ontology());
         } catch (InvalidArgument e) {
-            throw e.at(file.toString());
-        }
-    }
-
-    /** Reads a file, up to the registry's default size limit. */
-    static byte[] bytes(Path file) {
-        try (InputStream document = Files.newInputStream(file)) {
-            byte[] bytes = document.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new InvalidArgument(file.toString(), "larger than " + BYTES_MAX + " bytes");
+            if (e.field().equals("iri")) {
+                return Optional.empty();
             }
-            return bytes;
-        } catch (NoSuchFileException e) {
-            throw new InvalidArgument("FILE", "no such file: " + file);
-        } catch (IOException e) {
-            throw new InvalidArgument("FILE", "cannot read " + file + ": " + e.getMessage());
+            throw e;
         }
-    }
-
-    static RdfFormat format(Path file) {
-        return RdfFormat.ofFileName(file.toString())
-                .orElseThrow(() -> new InvalidArgument(
-                        "FILE", "unknown file extension of " + file + "; use one of " + extensions()));
-    }
-
-    /** Returns the IRI of the single ontology that a document declares. */
-    static Iri nameOf(Path file, byte[] document) {
-        List<String> names = parse(file, document).names();
-        if (names.size() != 1) {
-            throw new UsageError(file + " declares " + (names.isEmpty() ? "no ontology" : names.size() + " ontologies")
-                    + "; choose an IRI with --iri");
-        }
-        return new Iri(names.get(0));
-    }
-
-    private static String extensions() {
-        return Arrays.stream(RdfFormat.values())
-                .flatMap(format -> format.extensions().stream())
-                .map(ending -> "." + ending)
-                .collect(Collectors.joining(" "));
     }
 }

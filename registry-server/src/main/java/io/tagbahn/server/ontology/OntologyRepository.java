@@ -10,9 +10,13 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
+import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,29 +128,41 @@ public final class OntologyRepository {
         if (head.isRemoved()) {
             return Optional.empty();
         }
-        return Optional.of(parse(new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), document));
-    }
-
-    private Ontology parse(Iri iri, RdfFormat format, byte[] document) {
-        return parser.parse(iri, format, document).condensed();
+        Jena.startOffline();
+        return Optional.of(parser.parse(new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), document)
+                .condensed());
     }
 
     /**
-     * Parses a document and compiles it with the active ones, without storing or activating it.
+     * Reads an uploaded file and compiles it with the active documents, without storing or activating it.
      *
+     * @param expected the format that the caller stated, if any; the content takes precedence
      * @return a stage that fails with {@link InvalidArgument} if the document is invalid or would exceed a limit
      */
-    public CompletionStage<OntologyDraft> draft(Iri iri, RdfFormat format, Supplier<byte[]> document) {
+    public CompletionStage<OntologyDraft> draft(Iri iri, Optional<SourceFormat> expected, Supplier<byte[]> file) {
         return submit(() -> {
-            byte[] bytes = document.get();
-            checkLimits(iri, bytes.length);
-            Ontology ontology = parse(iri, format, bytes);
+            checkLimits(iri, 0);
+            Jena.startOffline();
+            OntologyReader reader = new OntologyReader(config.document()).withIri(iri);
+            StorableOntology read =
+                    expected.map(reader::expecting).orElse(reader).read(file.get());
+            checkLimits(iri, read.document().length);
+            Ontology ontology = read.ontology().condensed();
             OntologySet before = active;
             Map<String, Ontology> after =
                     before.ontologiesAfter(OntologyHead.removed(iri.value(), 0), Optional.of(ontology));
             return new OntologyDraft(
-                    ontology, bytes, format, before.closure(), Closure.of(after.values(), config.scope()));
+                    ontology,
+                    read.document(),
+                    read.format(),
+                    before.closure(),
+                    Closure.of(after.values(), config.scope()));
         });
+    }
+
+    /** Like {@link #draft(Iri, Optional, Supplier)}, for a stated format. */
+    public CompletionStage<OntologyDraft> draft(Iri iri, RdfFormat format, Supplier<byte[]> file) {
+        return draft(iri, SourceFormat.ofMediaType(format.mediaType()), file);
     }
 
     private void checkLimits(Iri iri, int bytes) {

@@ -40,7 +40,7 @@ final class Compression {
             }
             return decompressed;
         } catch (IOException e) {
-            throw new InvalidArgument("document", "is not valid gzip: " + e.getMessage());
+            throw new InvalidArgument("document", "is not valid gzip, or is truncated");
         }
     }
 

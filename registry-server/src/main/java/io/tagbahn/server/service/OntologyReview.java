@@ -6,6 +6,7 @@ import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ClosureChange;
+import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.ontology.OntologyDraft;
@@ -27,6 +28,9 @@ final class OntologyReview {
 
     /** The maximum number of undefined terms quoted in a warning. */
     private static final int UNKNOWN_TERMS_MAX = 10;
+
+    /** A replacement gets a warning if it loses more than half of the triples, and more than this many. */
+    private static final int TRIPLES_LOST_UNREMARKED = 10;
 
     private final Cluster cluster;
     private final OntologyRepository repository;
@@ -100,6 +104,15 @@ final class OntologyReview {
         List<String> warnings = new ArrayList<>(draft.ontology().warnings());
         warnings.addAll(draft.after().warningsAbout(draft.ontology().iri()));
         warnings.addAll(draft.after().oddities(draft.ontology()));
+        Ontology replaced =
+                repository.active().ontologies().get(draft.ontology().iri().value());
+        int triples = draft.ontology().triples();
+        if (replaced != null && replaced.triples() - triples > Math.max(triples, TRIPLES_LOST_UNREMARKED)) {
+            // Line-based formats can be cut between two statements, which no parser notices.
+            warnings.add("has " + triples + (triples == 1 ? " triple" : " triples")
+                    + ", and the version that it replaces has " + replaced.triples()
+                    + "; check that the document is complete");
+        }
         if (tagsUnknown > 0) {
             List<String> some = unknown.stream().limit(UNKNOWN_TERMS_MAX).toList();
             warnings.add(tagsUnknown + (tagsUnknown == 1 ? " registered tag uses" : " registered tags use")

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +45,7 @@ class JvmErrorsTest {
     @Test
     void documentThatOverflowsTheStackFails() {
         assertThat(failure(meaning.repository()
-                        .draft(new Iri("http://example.org/o"), RdfFormat.TURTLE, JvmErrorsTest::overflow)))
+                        .draft(new Iri("http://example.org/o"), Optional.empty(), JvmErrorsTest::overflow)))
                 .isInstanceOf(RegistryFault.class);
     }
 

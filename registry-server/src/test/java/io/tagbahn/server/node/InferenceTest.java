@@ -426,7 +426,7 @@ class InferenceTest {
         List<String> warnings = cluster.at("n1").putOntology(OBRAS, document).getWarnings();
         assertThat(warnings)
                 .anyMatch(text ->
-                        text.contains("terms that no ontology defines") && text.contains("<" + EX + "Undefined>"))
+                        text.contains("a term that no ontology defines") && text.contains("<" + EX + "Undefined>"))
                 .anyMatch(text -> text.contains("a cycle: 3 terms") && text.contains("<" + EX + "A>"))
                 .anyMatch(text -> text.contains("<" + EX + "E> is under both") && text.contains("owl:disjointWith"))
                 .anyMatch(text -> text.contains("reserved vocabulary"))

@@ -156,7 +156,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
         if (ticker.getAsLong() - arrivedNanos >= time.toNanos()) {
             throw busy(); // the query spent its whole time limit in the queue
         }
-        Jena.start();
+        Jena.startOffline();
         Budget budget = new Budget(config, ticker, time);
         try {
             WebResponse response = execute(request, context, budget);

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.Iri;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+
+/**
+ * Turns a user's file into a stored document. The file is kept if a {@linkplain Strictness#STRICT strict} parse gets
+ * its full meaning. Otherwise it is parsed leniently and written as Turtle. Either way the result has passed a strict
+ * parse, so every node can use it.
+ */
+final class Conversion {
+
+    private final Iri base;
+    private final byte[] bytes;
+    private final String text;
+    private final SourceFormat format;
+    private final OntologyLimits limits;
+    private final Warnings warnings = new Warnings();
+    private Set<Node> graphNames = Set.of();
+
+    /** A stored document and its triples. */
+    final class Result {
+
+        private final RdfFormat storedFormat;
+        private final byte[] document;
+        private final RdfDocument parsed;
+
+        private Result(RdfFormat storedFormat, byte[] document) {
+            if (document.length > limits.bytesMax()) {
+                throw BadDocument.anywhere("larger than " + limits.bytesMax() + " bytes in UTF-8");
+            }
+            this.storedFormat = storedFormat;
+            this.document = document;
+            this.parsed = RdfDocument.strict(base, storedFormat, document, limits);
+        }
+
+        OntologyName name() {
+            return OntologyName.of(parsed.graph(), graphNames);
+        }
+
+        /** Returns whether the triples depend on a base IRI that was not known. */
+        boolean needsBase() {
+            return OntologyName.hasRelativeIri(parsed.graph());
+        }
+
+        StorableOntology toOntology(OntologyName name) {
+            return new StorableOntology(
+                    parsed.toOntology(name.iri(), document, warnings.list()),
+                    storedFormat,
+                    document,
+                    !name.isDeclared());
+        }
+    }
+
+    /** @param text the decoded bytes */
+    Conversion(Iri base, byte[] bytes, String text, SourceFormat format, OntologyLimits limits) {
+        this.base = base;
+        this.bytes = bytes;
+        this.text = text;
+        this.format = format;
+        this.limits = limits;
+    }
+
+    Result run() {
+        Result result = switch (format) {
+            case TURTLE, N_TRIPLES, N3, TRIG, N_QUADS -> turtle();
+            case RDF_XML, TRIX -> xml();
+            case JSON_LD, RDF_JSON -> json();
+        };
+        if (result.parsed.graph().isEmpty()) {
+            throw BadDocument.anywhere("has no triples when read as " + format
+                    + warnings.list().stream()
+                            .findFirst()
+                            .map(why -> "; " + why)
+                            .orElse(""));
+        }
+        return result;
+    }
+
+    private Result turtle() {
+        TurtlePrecheck.Repaired repaired = TurtlePrecheck.repair(text, limits.nestingMax(), warnings);
+        boolean isTurtle = format.nearest() == RdfFormat.TURTLE;
+        SourceFormat actual = isTurtle ? (repaired.hasGraphs() ? SourceFormat.TRIG : SourceFormat.TURTLE) : format;
+        if (repaired.truncation().isPresent()) {
+            throw firstError(actual, repaired.text(), repaired.truncation().get());
+        }
+        if (actual != SourceFormat.TRIG
+                && actual != SourceFormat.N_QUADS
+                && repaired.text().equals(text)) {
+            Optional<Result> kept = kept(utf8());
+            if (kept.isPresent()) {
+                return kept.get();
+            }
+        }
+        return converted(lenient(actual, repaired.text(), UnaryOperator.identity()), actual);
+    }
+
+    /** A syntax error on an earlier line may be the reason why the document looks truncated. */
+    private BadDocument firstError(SourceFormat actual, String repaired, BadDocument truncation) {
+        try {
+            lenient(actual, repaired, UnaryOperator.identity());
+            return truncation;
+        } catch (BadDocument e) {
+            return e.line() < truncation.line() ? e : truncation;
+        }
+    }
+
+    private Result xml() {
+        XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits);
+        Optional<Result> kept = format == SourceFormat.RDF_XML ? kept(bytes) : Optional.empty();
+        return kept.orElseGet(() -> converted(
+                lenient(format, XmlRepair.repaired(expanded.text(), warnings), expanded.datatypes()), format));
+    }
+
+    /** A strict parse of JSON-LD drops triples in silence, so its result is compared with a lenient one. */
+    private Result json() {
+        JsonPrecheck.check(text, limits.nestingMax());
+        if (format == SourceFormat.RDF_JSON) {
+            return converted(lenient(format, text, UnaryOperator.identity()), format);
+        }
+        RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings), UnaryOperator.identity());
+        Optional<Result> kept = whole.hasDropped() || !graphNames.isEmpty() ? Optional.empty() : kept(utf8());
+        return kept.filter(result -> agree(whole.graph(), result.parsed.graph()))
+                .orElseGet(() -> converted(whole, format));
+    }
+
+    /** Compares the sizes, and the triples without blank nodes. */
+    private static boolean agree(Graph one, Graph other) {
+        return one.size() == other.size()
+                && one.stream()
+                        .allMatch(triple -> triple.getSubject().isBlank()
+                                || triple.getObject().isBlank()
+                                || other.contains(triple));
+    }
+
+    /** Returns the file itself if it is UTF-8 with at most one byte order mark, otherwise its text in UTF-8. */
+    private byte[] utf8() {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        boolean hasMark = bytes.length == encoded.length + 3 && bytes[0] == (byte) 0xEF;
+        return hasMark ? bytes : encoded;
+    }
+
+    private Optional<Result> kept(byte[] document) {
+        try {
+            return Optional.of(new Result(format.nearest(), document));
+        } catch (BadDocument e) {
+            // The lenient parse either tolerates the cause or reports it.
+            return Optional.empty();
+        }
+    }
+
+    private RdfDocument lenient(SourceFormat actual, String repaired, UnaryOperator<String> datatypes) {
+        RdfDocument document = RdfDocument.lenient(base, actual, text, repaired, datatypes, limits, warnings);
+        graphNames = document.graphNames();
+        if (graphNames.size() > 1) {
+            warnings.add("merges", "merged " + graphNames.size() + " named graphs into one ontology");
+        }
+        return document;
+    }
+
+    private Result converted(RdfDocument document, SourceFormat actual) {
+        return new Result(RdfFormat.TURTLE, TurtleWriter.write(document, actual, limits.bytesMax()));
+    }
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Recognises a document's format from its first token, and names the common formats that are not RDF. */
+final class FormatDetector {
+
+    private static final String CONVERT =
+            "convert it with 'robot convert --input FILE --output FILE.ttl', or open it in"
+                    + " Protege and save it as Turtle";
+
+    private static final Pattern FUNCTIONAL = Pattern.compile("(Prefix|Ontology)\\s*+\\(");
+    private static final Pattern MANCHESTER = Pattern.compile("(Prefix|Ontology|Class|ObjectProperty):(\\s|$)");
+    private static final Pattern OBO =
+            Pattern.compile("(format-version|data-version|ontology):\\s|\\[(Term|Typedef)]|!");
+    private static final Pattern XML = Pattern.compile("<(\\?xml|!|[\\w.:-]++\\s++[\\w.:-]++\\s*+=)");
+    private static final Pattern BARE_TAG = Pattern.compile("<([\\w.:-]{1,100}+)\\s*+>");
+    private static final Pattern START_TAG = Pattern.compile("<(?:[\\w.-]++:)?+([\\w.-]{1,100}+)([^>]*+)");
+    private static final Pattern HTML = Pattern.compile("(?i)<(!doctype\\s++html|(html|head|body)[\\s>])");
+    private static final Pattern ABOUT = Pattern.compile("\\b(about|ID)\\s*+=");
+    private static final Pattern JSON = Pattern.compile("\\{\\s*+[\"}]|\\[\\s*+([{\"]|]\\s*+$)");
+    /** A subject, a predicate and the first key of an object. */
+    private static final Pattern RDF_JSON = Pattern.compile(
+            "(\\{\\s*+\"[^\"@:]++:[^\"]*+\"\\s*+:\\s*+){2}\\[\\s*+\\{\\s*+\"(type|value|lang|datatype)\"");
+
+    private static final Pattern TURTLE = Pattern.compile("(?i)[@<\\[({]|(prefix|base|graph|version)\\b|[\\w.-]*+:");
+
+    private static final String NODE = "(?:<[^<>\\n]*+>|_:[\\w-]++)[ \\t]*+";
+    private static final String LITERAL = "\"(?:[^\"\\\\\\n]++|\\\\.)*+\"(?:@[\\w-]++|\\^\\^<[^<>\\n]*+>)?+[ \\t]*+";
+    private static final Pattern QUAD =
+            Pattern.compile("(?m)^[ \\t]*+" + NODE + NODE + "(?:" + NODE + "|" + LITERAL + ")" + NODE + "\\.");
+
+    private final String text;
+    private final int start;
+
+    private FormatDetector(String text) {
+        this.text = text;
+        this.start = afterComments(text);
+    }
+
+    /**
+     * Returns the format, or empty if the text does not show it. N-Triples, N3 and TriG count as Turtle.
+     *
+     * @throws BadDocument if it is a known format that is not RDF
+     */
+    static Optional<SourceFormat> detect(String text) {
+        return new FormatDetector(text).format();
+    }
+
+    /** Returns the error for JSON that has no JSON-LD meaning. */
+    static BadDocument notJsonLd(String text) {
+        if (text.contains("\"graphs\"") && (text.contains("\"edges\"") || text.contains("\"nodes\""))) {
+            return unsupported("OBO Graphs JSON, not JSON-LD", CONVERT);
+        }
+        if (text.contains("\"classAttribute\"")) {
+            return unsupported("WebVOWL JSON, not JSON-LD", "use the ontology that it was made from, or export Turtle");
+        }
+        return unsupported(
+                "plain JSON, not JSON-LD", "add an @context that maps its keys to IRIs, or use an RDF version of it");
+    }
+
+    private Optional<SourceFormat> format() {
+        if (startsWith(FUNCTIONAL)) {
+            throw unsupported("OWL Functional Syntax", CONVERT);
+        } else if (startsWith(MANCHESTER)) {
+            throw unsupported("OWL Manchester Syntax", CONVERT);
+        } else if (startsWith(OBO)) {
+            throw unsupported("the OBO flat file format", CONVERT);
+        } else if (text.startsWith("version https://git-lfs.")) {
+            throw unsupported("a Git LFS pointer", "fetch the real file with 'git lfs pull'");
+        } else if (isMarkup()) {
+            return Optional.of(markup());
+        } else if (startsWith(JSON)) {
+            if (text.contains("\"dtmi:dtdl:context;")) {
+                throw unsupported(
+                        "DTDL (Digital Twins Definition Language)",
+                        "use the model's OWL or SHACL version, or restate 'extends' as rdfs:subClassOf in Turtle");
+            }
+            return Optional.of(startsWith(RDF_JSON) ? SourceFormat.RDF_JSON : SourceFormat.JSON_LD);
+        } else if (start < text.length() && !startsWith(TURTLE)) {
+            return Optional.empty();
+        }
+        boolean hasNoDirective = text.startsWith("<", start) || text.startsWith("_:", start);
+        return Optional.of(hasNoDirective && QUAD.matcher(text).find() ? SourceFormat.N_QUADS : SourceFormat.TURTLE);
+    }
+
+    private boolean isMarkup() {
+        // <a> is a relative IRI in Turtle, unless </a> follows.
+        Matcher tag = at(BARE_TAG, start);
+        return startsWith(XML) || startsWith(HTML) || (tag.lookingAt() && text.contains("</" + tag.group(1) + ">"));
+    }
+
+    private SourceFormat markup() {
+        int at = start;
+        while (at >= 0) {
+            if (at(HTML, at).lookingAt()) {
+                throw unsupported(
+                        "a web page (HTML)", "download the ontology itself, from the page's Raw or Turtle link");
+            }
+            Matcher root = at(START_TAG, at);
+            if (root.lookingAt()) {
+                return ofRoot(root.group(1), root.group(2));
+            }
+            int end = text.startsWith("<!--", at) ? text.indexOf("-->", at) : at;
+            at = end < 0 ? -1 : text.indexOf('<', end + 1);
+        }
+        return SourceFormat.RDF_XML;
+    }
+
+    private SourceFormat ofRoot(String name, String attributes) {
+        if (name.equalsIgnoreCase("TriX")) {
+            return SourceFormat.TRIX;
+        }
+        if (name.equals("Ontology") && !ABOUT.matcher(attributes).find()) {
+            throw unsupported("OWL/XML, not RDF/XML", CONVERT);
+        }
+        if (!name.equals("RDF") && !text.contains(Vocabulary.RDF)) {
+            throw unsupported("XML with the root element <" + name + ">, not RDF/XML", "use an RDF version of it");
+        }
+        return SourceFormat.RDF_XML;
+    }
+
+    private boolean startsWith(Pattern pattern) {
+        return at(pattern, start).lookingAt();
+    }
+
+    private Matcher at(Pattern pattern, int offset) {
+        return pattern.matcher(text).region(offset, text.length());
+    }
+
+    private static int afterComments(String text) {
+        boolean inComment = false;
+        for (int at = 0; at < text.length(); at++) {
+            char c = text.charAt(at);
+            inComment = c == '#' || (inComment && c != '\n' && c != '\r');
+            if (!inComment && !Character.isWhitespace(c) && !Character.isSpaceChar(c)) {
+                return at;
+            }
+        }
+        return text.length();
+    }
+
+    private static BadDocument unsupported(String format, String fix) {
+        return BadDocument.anywhere("unsupported format: this is " + format + "; " + fix);
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import java.util.HexFormat;
+
+/**
+ * Carries a malformed IRI through a parser, so that its triple can be judged afterwards. Otherwise Jena rejects the
+ * whole document, and the JSON-LD processor drops the IRI or replaces it with the base IRI.
+ */
+final class IriMask {
+
+    /** An unassigned code point that is valid in IRIs. Four hexadecimal digits follow it. */
+    private static final char ESCAPE = '\u2FE0';
+
+    private static final int ESCAPE_LENGTH = 5;
+    private static final String MASKED = "<>\"{}|\\^`[]" + ESCAPE;
+
+    /** Hides an absolute IRI from the checks of its own scheme. */
+    static final String SCHEME = "x-tagbahn-masked:";
+
+    private IriMask() {}
+
+    /** Escapes every character that is not allowed at its place in an IRI. */
+    static String mask(String text) {
+        StringBuilder masked = new StringBuilder(text.length());
+        int fragment = text.indexOf('#');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (Character.isSpaceChar(c)
+                    || Character.isISOControl(c)
+                    || MASKED.indexOf(c) >= 0
+                    || (c == '#' && i > fragment)
+                    || (c == '%' && !isHex(text, i + 1, 2))) {
+                masked.append(ESCAPE).append(HexFormat.of().toHexDigits(c));
+            } else {
+                masked.append(c);
+            }
+        }
+        return masked.toString();
+    }
+
+    static String unmask(String masked) {
+        String text = masked.startsWith(SCHEME) ? masked.substring(SCHEME.length()) : masked;
+        if (text.indexOf(ESCAPE) < 0) {
+            return text;
+        }
+        StringBuilder plain = new StringBuilder(text.length());
+        int at = 0;
+        while (at < text.length()) {
+            if (text.charAt(at) == ESCAPE && isHex(text, at + 1, ESCAPE_LENGTH - 1)) {
+                plain.append((char) HexFormat.fromHexDigits(text, at + 1, at + ESCAPE_LENGTH));
+                at += ESCAPE_LENGTH;
+            } else {
+                plain.append(text.charAt(at++));
+            }
+        }
+        return plain.toString();
+    }
+
+    private static boolean isHex(String text, int from, int digits) {
+        return from + digits <= text.length()
+                && text.substring(from, from + digits).chars().allMatch(HexFormat::isHexDigit);
+    }
+}

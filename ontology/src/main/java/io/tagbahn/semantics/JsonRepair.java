@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import com.apicatalog.jsonld.json.JsonProvider;
+import jakarta.json.JsonException;
+import jakarta.json.stream.JsonGenerator;
+import jakarta.json.stream.JsonParser;
+import jakarta.json.stream.JsonParsingException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds what the JSON-LD processor would drop in silence: text after the document, repeated keys, keys that no context
+ * defines, and malformed IRIs, which it {@linkplain IriMask masks}.
+ */
+final class JsonRepair {
+
+    private static final int NO_CONTEXT = Integer.MAX_VALUE;
+
+    private final Warnings warnings;
+    /** The keys of each open object. */
+    private final Deque<Set<String>> open = new ArrayDeque<>();
+
+    private final Set<String> defined = new HashSet<>();
+    private final Set<String> axiomKeys = new TreeSet<>();
+    /** The depth of the object whose context is being read. */
+    private int contextDepth = NO_CONTEXT;
+
+    private boolean hasContext;
+    private boolean hasPlainKey;
+
+    private JsonRepair(Warnings warnings) {
+        this.warnings = warnings;
+    }
+
+    /** @param text JSON that has passed {@link JsonPrecheck} */
+    static String repaired(String text, Warnings warnings) {
+        JsonRepair repair = new JsonRepair(warnings);
+        StringWriter masked = new StringWriter(text.length());
+        try (JsonParser parser = JsonProvider.instance().createParser(new StringReader(text))) {
+            JsonGenerator out = JsonProvider.instance().createGenerator(masked);
+            do {
+                repair.copy(parser, out);
+            } while (parser.hasNext());
+            out.close();
+        } catch (JsonParsingException e) {
+            long offset = e.getLocation().getStreamOffset();
+            throw offset < 0 || offset >= text.length()
+                    ? BadDocument.at(text, text.length(), ParserMessages.TRUNCATED)
+                    : BadDocument.at(text, (int) offset, "not valid JSON; check the commas, quotes and brackets here");
+        } catch (JsonException | NoSuchElementException | NumberFormatException e) {
+            throw BadDocument.anywhere("not valid JSON");
+        }
+        if (!repair.hasContext && repair.hasPlainKey) {
+            throw FormatDetector.notJsonLd(text);
+        }
+        repair.warnOfUndefinedKeys();
+        return masked.toString();
+    }
+
+    private void copy(JsonParser parser, JsonGenerator out) {
+        switch (parser.next()) {
+            case START_OBJECT -> {
+                open.push(new HashSet<>());
+                out.writeStartObject();
+            }
+            case END_OBJECT -> {
+                contextDepth = open.size() <= contextDepth ? NO_CONTEXT : contextDepth;
+                open.pop();
+                out.writeEnd();
+            }
+            case START_ARRAY -> out.writeStartArray();
+            case END_ARRAY -> out.writeEnd();
+            case KEY_NAME -> {
+                key(parser.getString(), parser.getLocation().getLineNumber());
+                out.writeKey(IriMask.mask(parser.getString()));
+            }
+            case VALUE_STRING -> out.write(IriMask.mask(parser.getString()));
+            default -> out.write(parser.getValue());
+        }
+    }
+
+    private void key(String key, long line) {
+        if (!open.element().add(key)) {
+            warnings.add(
+                    "repeated keys",
+                    "line " + line + ": the key " + Warnings.quoted(key)
+                            + " is repeated in one object, so only its last value is used; list the values in an array");
+        }
+        if (open.size() > contextDepth) {
+            defined.add(key);
+            return;
+        }
+        contextDepth = key.equals("@context") ? open.size() : NO_CONTEXT;
+        hasContext |= key.equals("@context");
+        hasPlainKey |= !key.startsWith("@") && key.indexOf(':') < 0;
+        if (VocabularyLint.isAxiomName(key)) {
+            axiomKeys.add(key);
+        }
+    }
+
+    private void warnOfUndefinedKeys() {
+        for (String key : axiomKeys) {
+            if (!defined.contains(key) && !defined.contains("@vocab")) {
+                warnings.add(
+                        "undefined keys", "ignored the key " + Warnings.quoted(key) + ": define it in the @context");
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Gives the recursive parsers enough stack. A level of JSON-LD takes over 1 KiB at some stages of JIT compilation, so
+ * nesting above the default limit may not fit a caller's thread.
+ */
+final class ParserStack {
+
+    private static final long STACK_BYTES = 4 << 20;
+
+    private ParserStack() {}
+
+    static <T> T run(OntologyLimits limits, Supplier<T> parse) {
+        if (limits.nestingMax() <= OntologyLimits.DEFAULT.nestingMax()) {
+            return parse.get();
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            parse, task -> new Thread(null, task, "ontology-parser", STACK_BYTES).start())
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

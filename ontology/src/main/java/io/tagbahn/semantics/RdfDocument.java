@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import com.apicatalog.jsonld.JsonLdError;
+import com.apicatalog.jsonld.JsonLdErrorCode;
+import com.apicatalog.jsonld.JsonLdOptions;
+import com.apicatalog.jsonld.uri.UriValidationPolicy;
+import io.tagbahn.model.Iri;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.riot.Lang;
+import org.apache.jena.riot.RDFParser;
+import org.apache.jena.riot.lang.LangJSONLD11;
+import org.apache.jena.riot.system.ErrorHandler;
+import org.apache.jena.riot.system.StreamRDFBase;
+import org.apache.jena.riot.system.stream.StreamManager;
+import org.apache.jena.sparql.core.Quad;
+import org.apache.jena.sparql.graph.GraphFactory;
+import org.jspecify.annotations.Nullable;
+
+/** The triples of one document. This is the only class that runs Jena's parsers, and it lets them fetch nothing. */
+final class RdfDocument {
+
+    private static final int PREFIXES_MAX = 1_000;
+
+    private final SourceFormat format;
+    private final String text;
+    private final Strictness strictness;
+    private final int triplesMax;
+    private final RdfTerms terms;
+    private final Warnings warnings;
+
+    private final Graph graph = GraphFactory.createDefaultGraph();
+    /** The triples in document order. Only a lenient parse keeps them. */
+    private final List<Triple> inOrder = new ArrayList<>();
+
+    private final Set<Node> graphNames = new HashSet<>();
+    private final Map<String, String> prefixes = new TreeMap<>();
+    private int count;
+    private boolean hasDropped;
+    /** The first error of this class or the context loader. It is recorded because a parser may replace it. */
+    private @Nullable BadDocument failure;
+
+    private String lastMessage = "";
+    private long lastLine;
+    private long lastColumn;
+
+    private RdfDocument(
+            SourceFormat format,
+            String text,
+            Strictness strictness,
+            OntologyLimits limits,
+            UnaryOperator<String> datatypes,
+            Warnings warnings) {
+        this.format = format;
+        this.text = text;
+        this.strictness = strictness;
+        this.triplesMax = limits.triplesMax();
+        this.terms = new RdfTerms(OntologyLimits.iriCharsMax(text.length()), strictness, datatypes);
+        this.warnings = warnings;
+    }
+
+    /** Parses a document as every node does. */
+    static RdfDocument strict(Iri base, RdfFormat format, byte[] document, OntologyLimits limits) {
+        String text;
+        if (format == RdfFormat.RDF_XML) {
+            text = XmlPrecheck.check(document, limits.nestingMax());
+        } else {
+            text = DocumentText.decode(document, StandardCharsets.UTF_8);
+            if (format == RdfFormat.JSON_LD) {
+                JsonPrecheck.check(text, limits.nestingMax());
+            } else {
+                TurtlePrecheck.check(text, limits.nestingMax());
+            }
+        }
+        return new RdfDocument(
+                        SourceFormat.of(format),
+                        text,
+                        Strictness.STRICT,
+                        limits,
+                        UnaryOperator.identity(),
+                        new Warnings())
+                .parse(base, text);
+    }
+
+    /**
+     * Parses a document that has passed the precheck of its format.
+     *
+     * @param text the document as written
+     * @param repaired the same with its malformed IRIs {@linkplain IriMask masked}
+     * @param datatypes resolves the relative datatype IRIs, in document order
+     */
+    static RdfDocument lenient(
+            Iri base,
+            SourceFormat format,
+            String text,
+            String repaired,
+            UnaryOperator<String> datatypes,
+            OntologyLimits limits,
+            Warnings warnings) {
+        return new RdfDocument(format, text, Strictness.LENIENT, limits, datatypes, warnings).parse(base, repaired);
+    }
+
+    Graph graph() {
+        return graph;
+    }
+
+    List<Triple> inOrder() {
+        return inOrder;
+    }
+
+    Set<Node> graphNames() {
+        return graphNames;
+    }
+
+    Map<String, String> prefixes() {
+        return prefixes;
+    }
+
+    /** Returns whether a lenient parse left out a defective triple. */
+    boolean hasDropped() {
+        return hasDropped;
+    }
+
+    Ontology toOntology(Iri iri, byte[] document, List<String> otherWarnings) {
+        List<String> all = new ArrayList<>(otherWarnings);
+        all.addAll(warnings.list());
+        all.addAll(VocabularyLint.of(graph));
+        return new Ontology(iri, OntologyParser.sha256(document), graph, all);
+    }
+
+    private RdfDocument parse(Iri base, String source) {
+        try {
+            RDFParser.create()
+                    .source(new StringReader(source))
+                    .forceLang(lang())
+                    .base(base.value())
+                    .resolveURIs(true)
+                    .checking(true)
+                    .factory(terms)
+                    .errorHandler(new Errors(source))
+                    .streamManager(new StreamManager())
+                    // The options cache loaded contexts, so each document gets new ones.
+                    .set(LangJSONLD11.JSONLD_OPTIONS, jsonLdOptions())
+                    .build()
+                    .parse(new Sink());
+        } catch (RuntimeException e) {
+            throw toBadDocument(e, source);
+        }
+        return this;
+    }
+
+    private Lang lang() {
+        return switch (format) {
+            case TURTLE, N3 -> Lang.TURTLE;
+            case N_TRIPLES -> Lang.NTRIPLES;
+            case RDF_XML -> Lang.RDFXML;
+            case JSON_LD -> Lang.JSONLD11;
+            case TRIG -> Lang.TRIG;
+            case N_QUADS -> Lang.NQUADS;
+            case TRIX -> Lang.TRIX;
+            case RDF_JSON -> Lang.RDFJSON;
+        };
+    }
+
+    private JsonLdOptions jsonLdOptions() {
+        JsonLdOptions options = new JsonLdOptions((uri, loading) -> {
+            failure = BadDocument.anywhere("the JSON-LD context '" + Warnings.shown(IriMask.unmask(uri.toString()))
+                    + "' is outside the document (nothing is fetched); copy it into @context, or convert the file with"
+                    + " Jena's 'riot --output=turtle FILE'");
+            throw new JsonLdError(JsonLdErrorCode.LOADING_REMOTE_CONTEXT_FAILED);
+        });
+        if (strictness == Strictness.LENIENT) {
+            options.setUriValidation(UriValidationPolicy.SchemeOnly);
+        }
+        return options;
+    }
+
+    private BadDocument toBadDocument(RuntimeException e, String source) {
+        RdfTerms.BadIri iri = terms.refused();
+        if (iri != null) {
+            return lastLine > 0 && lastMessage.contains(iri.iri())
+                    ? BadDocument.at(lastLine, lastColumn, iri.toString())
+                    : atFirstUse(iri);
+        }
+        return failure != null
+                ? failure
+                : ParserMessages.error(format, String.valueOf(e.getMessage()), source, lastLine, lastColumn);
+    }
+
+    private BadDocument atFirstUse(RdfTerms.BadIri iri) {
+        int written = text.indexOf(iri.iri());
+        return written < 0 ? BadDocument.anywhere(iri.toString()) : BadDocument.at(text, written, iri.toString());
+    }
+
+    private BadDocument fail(BadDocument error) {
+        if (failure == null) {
+            failure = error;
+        }
+        return failure;
+    }
+
+    /** Collects triples up to the limit. */
+    private final class Sink extends StreamRDFBase {
+
+        @Override
+        public void triple(Triple triple) {
+            if (++count > triplesMax) {
+                throw fail(BadDocument.anywhere("more than " + triplesMax + " triples"));
+            }
+            if (strictness == Strictness.STRICT) {
+                graph.add(triple);
+            } else if (isSound(triple)) {
+                graph.add(triple);
+                inOrder.add(triple);
+            } else {
+                hasDropped = true;
+            }
+        }
+
+        /** A defect is an error in an axiom, and a warning in any other triple. */
+        private boolean isSound(Triple triple) {
+            for (Node node : List.of(triple.getSubject(), triple.getPredicate(), triple.getObject())) {
+                RdfTerms.BadIri defect = terms.defect(node);
+                if (defect != null && VocabularyLint.isUsedForMatching(triple.getPredicate())) {
+                    throw fail(atFirstUse(defect));
+                }
+                if (defect != null) {
+                    warnings.add(
+                            "triples with a malformed term",
+                            "ignored a triple that matching does not use, because " + defect);
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public void quad(Quad quad) {
+            if (quad.isTriple() || quad.isDefaultGraph()) {
+                triple(quad.asTriple());
+            } else if (strictness == Strictness.LENIENT) {
+                graphNames.add(quad.getGraph());
+                triple(quad.asTriple());
+            } else {
+                warnings.add("named graphs", "the named graphs in the document are ignored");
+            }
+        }
+
+        @Override
+        public void prefix(String prefix, String iri) {
+            if (prefixes.size() < PREFIXES_MAX) {
+                prefixes.put(prefix, iri);
+            }
+        }
+    }
+
+    /** Throws on the first error. Warnings only give a position: {@link VocabularyLint} reports what matters. */
+    private final class Errors implements ErrorHandler {
+
+        private final String source;
+
+        Errors(String source) {
+            this.source = source;
+        }
+
+        @Override
+        public void warning(String message, long line, long column) {
+            lastMessage = String.valueOf(message);
+            lastLine = line;
+            lastColumn = column;
+        }
+
+        @Override
+        public void error(String message, long line, long column) {
+            warning(message, line, column);
+            throw fail(ParserMessages.error(format, lastMessage, source, line, column));
+        }
+
+        @Override
+        public void fatal(String message, long line, long column) {
+            error(message, line, column);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.apache.jena.atlas.io.AWriter;
+import org.apache.jena.atlas.io.StringWriterI;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.riot.out.NodeFormatter;
+import org.apache.jena.riot.out.NodeFormatterTTL;
+import org.apache.jena.riot.out.NodeToLabel;
+import org.apache.jena.riot.system.PrefixMap;
+import org.apache.jena.riot.system.PrefixMapFactory;
+
+/** Writes a document as flat Turtle, in its own order and with its own prefixes. The same input gives the same bytes. */
+final class TurtleWriter {
+
+    private static final Pattern PREFIX = Pattern.compile("([A-Za-z][\\w-]*+)?");
+
+    private TurtleWriter() {}
+
+    static byte[] write(RdfDocument document, SourceFormat source, int bytesMax) {
+        StringBuilder out = new StringBuilder("# Converted from " + source + " by Tagbahn.\n");
+        PrefixMap prefixes = PrefixMapFactory.createForOutput();
+        document.prefixes().forEach((prefix, iri) -> {
+            if (PREFIX.matcher(prefix).matches() && isNamespace(iri)) {
+                prefixes.add(prefix, iri);
+                out.append("@prefix ").append(prefix).append(": <").append(iri).append("> .\n");
+            }
+        });
+        NodeFormatter formatter = new NodeFormatterTTL(null, prefixes, NodeToLabel.createScopeByDocument());
+        Node subject = null;
+        for (Triple triple : document.inOrder()) {
+            AWriter line = new StringWriterI();
+            if (triple.getSubject().equals(subject)) {
+                line.print(" ;\n  ");
+            } else {
+                line.print(subject == null ? "" : " .\n");
+                subject = triple.getSubject();
+                formatter.format(line, subject);
+                line.print(" ");
+            }
+            formatter.format(line, triple.getPredicate());
+            line.print(" ");
+            formatter.format(line, triple.getObject());
+            line.flush();
+            checkSize(out.append(line).length(), bytesMax);
+        }
+        byte[] bytes = out.append(subject == null ? "" : " .\n").toString().getBytes(StandardCharsets.UTF_8);
+        checkSize(bytes.length, bytesMax);
+        return bytes;
+    }
+
+    private static void checkSize(int size, int bytesMax) {
+        if (size > bytesMax) {
+            throw BadDocument.anywhere("larger than " + bytesMax + " bytes after conversion to Turtle");
+        }
+    }
+
+    private static boolean isNamespace(String iri) {
+        try {
+            return new Iri(iri).value().equals(IriMask.unmask(iri));
+        } catch (InvalidArgument e) {
+            return false;
+        }
+    }
+}
