@@ -448,7 +448,7 @@ struct OntologyInfo {
 struct PutOntologyQuery {
   1: required string iri
   2: required binary document
-  /** `text/turtle`, `application/rdf+xml`, `application/n-triples`, `application/ld+json`. */
+  /** An RDF type such as `text/turtle`, or `application/octet-stream`. The content decides if it shows another format. */
   3: required string mediaType
   /** Report the effect without changing anything. */
   4: optional bool dryRun

@@ -20,8 +20,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyParser;
-import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.server.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,8 +201,7 @@ class DocumentedExamplesTest {
                     "<https://shop.example/ns#WalletPayment> <https://shop.example/ns#accepts>"
                             + " <https://shop.example/ns#EUR>");
             // [meaning]
-            Ontology shop = new OntologyParser()
-                    .parse(new Iri("https://shop.example/ns"), RdfFormat.TURTLE, Files.readAllBytes(file));
+            Ontology shop = new OntologyReader().read(file).ontology();
             SemanticIndex index = SemanticIndex.over(registry, shop); // over(registry) uses the registry's ontologies
 
             SemanticAnswer answer = index.discover("<https://shop.example/ns#Payment>"

@@ -18,6 +18,7 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -101,7 +102,7 @@ public final class OntologyRepository {
         try {
             stored = files.load();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the stored ontologies: " + e, e);
+            throw new UncheckedIOException("cannot read the stored ontologies: " + Causes.describe(e), e);
         }
         return submit(() -> {
             Map<OntologyHead, Optional<Ontology>> read = new HashMap<>();
@@ -109,7 +110,7 @@ public final class OntologyRepository {
                 try {
                     read.put(head, read(head, head.isRemoved() ? new byte[0] : bytes(head)));
                 } catch (RegistryException | IOException e) {
-                    log.warn("skipping ontology {}: {}", head.iri(), e.toString());
+                    log.warn("skipping ontology {}: {}", head.iri(), Causes.describe(e));
                 }
             }
             if (!read.isEmpty()) {
@@ -158,11 +159,6 @@ public final class OntologyRepository {
                     before.closure(),
                     Closure.of(after.values(), config.scope()));
         });
-    }
-
-    /** Like {@link #draft(Iri, Optional, Supplier)}, for a stated format. */
-    public CompletionStage<OntologyDraft> draft(Iri iri, RdfFormat format, Supplier<byte[]> file) {
-        return draft(iri, SourceFormat.ofMediaType(format.mediaType()), file);
     }
 
     private void checkLimits(Iri iri, int bytes) {
@@ -221,7 +217,8 @@ public final class OntologyRepository {
             files.write(head, document);
         } catch (IOException e) {
             throw new NotReady(
-                    "cannot write the ontology to disk: " + e.getMessage() + "; nothing was changed", Optional.empty());
+                    "cannot write the ontology to disk: " + Causes.describe(e) + "; nothing was changed",
+                    Optional.empty());
         }
     }
 
@@ -257,7 +254,7 @@ public final class OntologyRepository {
                         .orElseThrow(
                                 () -> new NotFound("the requested version of " + head.iri() + " is no longer stored"));
             } catch (IOException e) {
-                throw new RegistryFault("cannot read the ontology from disk: " + e.getMessage(), e);
+                throw new RegistryFault("cannot read the ontology from disk: " + Causes.describe(e), e);
             }
         });
     }
@@ -274,7 +271,7 @@ public final class OntologyRepository {
                 } catch (RuntimeException | Error e) {
                     // Catch Error too, or the caller would wait forever.
                     log.error("ontology task failed", e);
-                    done.completeExceptionally(new RegistryFault("ontology task failed: " + e, e));
+                    done.completeExceptionally(new RegistryFault("ontology task failed: " + Causes.describe(e), e));
                 }
             });
         } catch (RejectedExecutionException e) {

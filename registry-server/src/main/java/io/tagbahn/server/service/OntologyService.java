@@ -14,7 +14,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.ontology.OntologyDraft;
@@ -125,7 +125,7 @@ public final class OntologyService {
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     Compression.check(put.contentEncoding());
-                    RdfFormat format = RdfFormat.ofMediaType(put.mediaType());
+                    Optional<SourceFormat> format = SourceFormat.ofMediaType(put.mediaType());
                     OntologyRepository repository = repository();
                     check(put.iri(), condition); // also here, to save parsing the document
                     if (!drafts.tryAcquire()) {
@@ -160,7 +160,7 @@ public final class OntologyService {
     private CompletionStage<OntologyReceipt> put(
             OntologyPut put,
             Condition condition,
-            RdfFormat format,
+            Optional<SourceFormat> format,
             OntologyRepository repository,
             long version,
             Map<String, String> details,
@@ -313,7 +313,7 @@ public final class OntologyService {
     public record EncodedDocument(OntologyDocument document, Optional<String> contentEncoding) {}
 
     /**
-     * Returns an ontology's document as it was uploaded.
+     * Returns an ontology's document as it is stored.
      *
      * @param gzip true if the caller accepts gzip
      * @return fails with {@link NotFound}, or with {@link Overloaded} if the document exceeds the response size limit

@@ -307,7 +307,8 @@ class InferenceDifferentialTest {
                 } else {
                     axioms.add(randomAxiom(random));
                 }
-                StringBuilder document = new StringBuilder();
+                // The last axiom may be gone, and a document without triples is rejected.
+                StringBuilder document = new StringBuilder("<> a <http://www.w3.org/2002/07/owl#Ontology> .\n");
                 axioms.forEach(axiom -> document.append(axiom.text()));
                 cluster.at(at).putOntology(IRI, document.toString());
             }
