@@ -196,10 +196,16 @@ final class RegisterCommandTest {
 
     @Test
     void registrysWarningsAreShown() {
-        Outcome outcome =
-                run("register", "--once", "--name=films", "--id=films/10.0.0.6:80", "--address=0.0.0.0:80", "--ttl=7d");
+        Outcome outcome = run(
+                "register",
+                "--once",
+                "--name=films",
+                "--id=films/10.0.0.6:80",
+                "--address=0.0.0.0:80",
+                "--ttl=7d",
+                "--tags-file=-");
         assertThat(outcome.exitCode()).isZero();
-        assertThat(outcome.err()).contains("warning: host: 0.0.0.0", "warning: lease: ");
+        assertThat(outcome.err()).contains("warning: host: 0.0.0.0", "warning: lease: ", "contains no tags");
     }
 
     @Test

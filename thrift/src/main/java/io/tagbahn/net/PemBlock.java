@@ -34,6 +34,9 @@ final class PemBlock {
     /** Returns the blocks of a file. Skips the text between them, such as OpenSSL's "Bag Attributes". */
     static List<PemBlock> parse(Path file, byte[] content) throws BadPem {
         String text = text(file, content);
+        if (text.isBlank()) {
+            throw new BadPem(file, "is empty");
+        }
         List<PemBlock> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(text);
         int line = 1;

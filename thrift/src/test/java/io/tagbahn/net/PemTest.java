@@ -46,6 +46,7 @@ final class PemTest {
             openssl crl2pkcs7 -nocrl -certfile ec.crt -certfile ca.crt -out ec.p7b
             cat rsa.pkcs1 ca.crt rsa.crt >combined.pem
             cat rsa.crt ec.crt >unrelated.crt
+            : >empty.pem
             head -n 3 rsa.pkcs1 >truncated.pem
             """;
 
@@ -108,6 +109,7 @@ final class PemTest {
         "ec.crt, ca.sec1, the certificate in ec.crt",
         "ec.crt, ec.crt, contains no private key; it begins with a block of type CERTIFICATE",
         "ec.sec1, ec.crt, contains no certificate; it begins with a block of type EC PRIVATE KEY",
+        "ec.crt, empty.pem, empty.pem: is empty",
         "ec.p12, ec.p12, openssl pkcs12",
         "unrelated.crt, ec.sec1, do not form one chain"
     })

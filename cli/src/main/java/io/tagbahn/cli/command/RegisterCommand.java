@@ -198,7 +198,11 @@ public final class RegisterCommand implements Callable<Integer> {
         Set<Tag> all = new LinkedHashSet<>();
         tags.forEach(text -> all.add(TagArgument.parse(text, terms)));
         if (tagsFile != null) {
-            all.addAll(TagsFile.read(tagsFile, environment.in(), terms));
+            List<Tag> read = TagsFile.read(tagsFile, environment.in(), terms);
+            if (read.isEmpty()) {
+                environment.printStatus("warning: --tags-file " + tagsFile + " contains no tags");
+            }
+            all.addAll(read);
         }
         return List.copyOf(all);
     }

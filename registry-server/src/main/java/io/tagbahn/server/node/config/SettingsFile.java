@@ -45,7 +45,11 @@ public final class SettingsFile {
     /** @throws BadTextFile if the file cannot be read, or a line is malformed or ambiguous */
     public static SettingsFile read(Path file) throws BadTextFile {
         SettingsFile settings = new SettingsFile();
-        Iterator<Line> rest = TextFile.read(file, BYTES_MAX).lines().iterator();
+        TextFile content = TextFile.read(file, BYTES_MAX);
+        if (content.text().isBlank()) {
+            log.warn("{} is empty", file);
+        }
+        Iterator<Line> rest = content.lines().iterator();
         while (rest.hasNext()) {
             Line line = rest.next();
             String text = Line.strip(line.text());
