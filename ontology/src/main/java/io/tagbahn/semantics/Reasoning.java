@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ public final class Reasoning {
         } catch (NoSuchFileException e) {
             throw new InvalidArgument(file.toString(), "no such file");
         } catch (IOException e) {
-            throw new InvalidArgument(file.toString(), "cannot read the file: " + e.getMessage());
+            throw new InvalidArgument(file.toString(), "cannot read the file: " + Causes.reason(e));
         }
     }
 

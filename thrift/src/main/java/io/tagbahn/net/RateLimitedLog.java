@@ -30,8 +30,13 @@ public final class RateLimitedLog {
     public void warn(String message) {
         long count = take();
         if (count >= 0) {
-            log.warn("{} ({} suppressed)", message, Plural.of(count, "similar message"));
+            log.warn("{}{}", message, suffix(count));
         }
+    }
+
+    /** Returns the end of a line that reports how many were suppressed before it; empty if none was. */
+    public static String suffix(long suppressed) {
+        return suppressed == 0 ? "" : " (" + Plural.of(suppressed, "similar message") + " suppressed)";
     }
 
     /**

@@ -374,7 +374,11 @@ final class ClientConnection {
      */
     private Unreachable unreachable(String what) {
         Throwable cause = lastFailure;
-        return cause == null ? new Unreachable(what) : new Unreachable(what + ": " + Causes.reason(cause), cause);
+        if (cause == null) {
+            return new Unreachable(what);
+        }
+        String why = cause instanceof SSLException failure ? Handshakes.describe(failure) : Causes.reason(cause);
+        return new Unreachable(what + ": " + why, cause);
     }
 
     /** Exponential backoff with full jitter. */

@@ -42,6 +42,9 @@ final class Handshakes {
 
     /** Describes a failure for the log, without the sender's bytes, which Netty includes without limit. */
     static String describe(SSLException failure) {
+        if (String.valueOf(failure.getMessage()).contains("PKIX path building failed")) {
+            return "the peer's certificate is not signed by a trusted CA";
+        }
         return failure instanceof NotSslRecordException
                 ? "received plaintext on a connection that requires TLS"
                 : String.valueOf(failure.getMessage());

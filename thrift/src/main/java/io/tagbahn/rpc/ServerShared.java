@@ -8,7 +8,6 @@ import io.tagbahn.net.RateLimitedLog;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
-import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -93,7 +92,7 @@ final class ServerShared {
         RateLimitedLog closeLog = closeLogs.get(reason);
         long suppressed = closeLog == null ? -1 : closeLog.take();
         if (suppressed >= 0) {
-            log.info("closed {}: {}: {} ({} suppressed)", peer, reason, why, Plural.of(suppressed, "similar message"));
+            log.info("closed {}: {}: {}{}", peer, reason, why, RateLimitedLog.suffix(suppressed));
         }
     }
 
@@ -101,7 +100,7 @@ final class ServerShared {
     void logFailure(String method, Throwable failure) {
         long suppressed = failureLog.take();
         if (suppressed >= 0) {
-            log.warn("{} failed ({} suppressed)", method, Plural.of(suppressed, "similar message"), failure);
+            log.warn("{} failed{}", method, RateLimitedLog.suffix(suppressed), failure);
         }
     }
 }

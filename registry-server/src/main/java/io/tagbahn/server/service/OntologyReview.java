@@ -11,6 +11,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
+import io.tagbahn.text.Causes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ final class OntologyReview {
     CompletionStage<Review> review(boolean withEffect) {
         return pages(Optional.empty(), withEffect).handle((done, error) -> {
             if (error != null) {
-                log.info("cannot check the ontology against the registered tags: {}", error.toString());
+                log.info("cannot check the ontology against the registered tags: {}", Causes.describe(error));
                 incomplete = true;
             }
             return new Review(warnings(), effect);

@@ -17,6 +17,7 @@ import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.SemanticService;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.text.Causes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -145,7 +146,7 @@ public final class SparqlResource implements WebResource, AutoCloseable {
             result.completeExceptionally(CheckedQuery.tooDeep());
         } catch (RuntimeException | Error e) {
             log.error("SPARQL query failed", e);
-            result.completeExceptionally(new RegistryFault("query failed: " + e, e));
+            result.completeExceptionally(new RegistryFault("query failed: " + Causes.describe(e), e));
         }
     }
 

@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.StatusOverrideStore;
 import io.tagbahn.server.store.OperatorStatus;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +77,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         try {
             return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
         } catch (IOException e) {
-            throw new UncheckedIOException(file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
         }
     }
 
