@@ -8,7 +8,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the connections of a listening socket. Limits their number, checks their timeouts periodically, and drains
- * them on close.
+ * them on close. At the limit, a new connection replaces the oldest {@linkplain #evictable evictable} one.
  *
  * @param <C> the server's state for one connection
  */
@@ -52,9 +54,16 @@ public final class OpenConnections<C> {
 
     private static final long ACCEPT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Evicted connections close on their own loops, so the limit may briefly be exceeded by this many. */
+    private static final int EVICTING_MAX = 16;
+
     private static final Logger log = LoggerFactory.getLogger(OpenConnections.class);
 
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
+
+    /** The eviction task of each evictable connection, oldest first. Guarded by itself. */
+    private final Map<Channel, Runnable> evictions = new LinkedHashMap<>();
+
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicInteger count;
@@ -79,6 +88,38 @@ public final class OpenConnections<C> {
     public void add(Channel channel, C connection) {
         open.put(channel, connection);
         channel.closeFuture().addListener(ended -> open.remove(channel));
+    }
+
+    /**
+     * Lets a connection be closed to make room for a new one, until {@link #keep} is called.
+     *
+     * @param eviction closes the connection; runs on its event loop
+     */
+    public void evictable(Channel channel, Runnable eviction) {
+        synchronized (evictions) {
+            evictions.put(channel, () -> channel.eventLoop().execute(eviction));
+        }
+        channel.closeFuture().addListener(ended -> keep(channel));
+    }
+
+    /** Exempts a connection from eviction. */
+    public void keep(Channel channel) {
+        synchronized (evictions) {
+            evictions.remove(channel);
+        }
+    }
+
+    /** Starts closing the oldest evictable connection, and returns false if there is none. */
+    private boolean evictOldest() {
+        Runnable eviction;
+        synchronized (evictions) {
+            if (evictions.isEmpty()) {
+                return false;
+            }
+            eviction = evictions.remove(evictions.keySet().iterator().next());
+        }
+        Objects.requireNonNull(eviction).run();
+        return true;
     }
 
     /** Must be called once a connection is set up. Closes it if the server is closing. */
@@ -148,7 +189,8 @@ public final class OpenConnections<C> {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             Channel channel = (Channel) message;
-            if (count.incrementAndGet() > openMax) {
+            int excess = count.incrementAndGet() - openMax;
+            if (excess > 0 && (excess > EVICTING_MAX || !evictOldest())) {
                 count.decrementAndGet();
                 server.refused(channel);
                 channel.unsafe().closeForcibly();

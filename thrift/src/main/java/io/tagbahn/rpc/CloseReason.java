@@ -21,7 +21,7 @@ public enum CloseReason {
     STALLED_READER,
     /** The idle timeout expired. */
     IDLE,
-    /** The connection limit was reached. */
+    /** The connection limit was reached, so this connection was refused, or evicted because it had sent nothing. */
     CONNECTION_LIMIT,
     /** Partly received messages exceeded the memory limit. */
     INBOUND_LIMIT,

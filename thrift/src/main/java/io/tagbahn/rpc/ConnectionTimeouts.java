@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The timeouts of one connection, kept as timestamps that a periodic task checks, so a read never sets a timer.
  *
  * <p>A partly received message makes progress only if at least {@link #PROGRESS_BYTES_MIN} bytes arrive per timeout
- * period. Trickling single bytes does not keep a connection open.
+ * period. Trickling single bytes does not keep a connection open. A connection that has sent nothing is merely idle,
+ * because stock clients connect when their application starts.
  */
 final class ConnectionTimeouts {
 
@@ -16,7 +17,6 @@ final class ConnectionTimeouts {
     private final long firstFrameTimeoutNanos;
     private final long stalledFrameTimeoutNanos;
     private final long idleTimeoutNanos;
-    private final long openedNanos;
 
     private boolean anyMessage;
     private boolean paused;
@@ -37,7 +37,6 @@ final class ConnectionTimeouts {
         firstFrameTimeoutNanos = limits.firstFrameTimeout().toNanos();
         stalledFrameTimeoutNanos = limits.stalledFrameTimeout().toNanos();
         idleTimeoutNanos = limits.idleTimeout().toNanos();
-        openedNanos = nowNanos;
         lastReadNanos = nowNanos;
         lastCallEndNanos = nowNanos;
     }
@@ -90,13 +89,7 @@ final class ConnectionTimeouts {
 
     /** Returns the timeout that has expired, or null. */
     @Nullable
-    CloseReason due(
-            long nowNanos,
-            int callsInFlight,
-            boolean formKnown,
-            int partialBytes,
-            boolean writable,
-            long bytesUntilWritable) {
+    CloseReason due(long nowNanos, int callsInFlight, int partialBytes, boolean writable, long bytesUntilWritable) {
         if (!writable) {
             if (bytesUntilWritable != bytesBeforeWritable) {
                 bytesBeforeWritable = bytesUntilWritable;
@@ -106,9 +99,6 @@ final class ConnectionTimeouts {
         }
         if (paused) {
             return null;
-        }
-        if (!formKnown) {
-            return nowNanos - openedNanos >= firstFrameTimeoutNanos ? CloseReason.FIRST_FRAME_TIMEOUT : null;
         }
         if (partialBytes > 0) {
             return partialDue(nowNanos);

@@ -56,6 +56,9 @@ public final class MessageScanner {
     /** Type of the value whose length or header comes next, or STOP if there is none. */
     private byte pendingType = TType.STOP;
 
+    /** Bytes between the name and the body of a binary message: the sequence id and, if non-strict, the type. */
+    private int trailerBytes;
+
     private int number;
 
     public MessageScanner(boolean compact, MessageLimits limits) {
@@ -124,11 +127,11 @@ public final class MessageScanner {
             }
             case NAME -> name(bytes, at, count);
             case TRAILER -> {
-                if (count < 4) {
+                if (count < trailerBytes) {
                     yield INCOMPLETE;
                 }
                 beginBody();
-                yield 4;
+                yield trailerBytes;
             }
             case BODY -> pendingType == TType.STOP ? element(bytes, at, count) : value(bytes, at, count);
             case END -> 0;
@@ -140,6 +143,13 @@ public final class MessageScanner {
         if (count < size) {
             return INCOMPLETE;
         }
+        if (!compact && bytes.getInt(at) >= 0) {
+            // A non-strict message has no version and starts with its name.
+            trailerBytes = 1 + Integer.BYTES;
+            stage = Stage.NAME;
+            return 0;
+        }
+        trailerBytes = Integer.BYTES;
         boolean right = compact
                 ? bytes.getByte(at) == CompactProtocol.PROTOCOL_ID
                         && (bytes.getByte(at + 1) & CompactProtocol.VERSION_MASK) == CompactProtocol.VERSION

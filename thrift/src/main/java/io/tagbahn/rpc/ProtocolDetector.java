@@ -4,15 +4,18 @@ package io.tagbahn.rpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.tagbahn.rpc.codec.CompactProtocol;
-import java.nio.charset.StandardCharsets;
+import io.tagbahn.rpc.codec.MethodNames;
 import java.util.Optional;
 
 /**
- * Detects a connection's Thrift wire form from its first bytes, six at most.
+ * Detects a connection's Thrift wire form from its first bytes, nine at most.
  *
  * <p>A strict binary message starts with 80 01. A compact message starts with 82 and a byte whose low five bits are the
  * version, 1. Both would be negative as a frame length, so at offset 0 they mean an unframed message, and at offset 4 a
  * framed one.
+ *
+ * <p>A non-strict binary message starts with the length of the method name. It is unframed if the name's first letter is
+ * at offset 4, and framed if it is at offset 8.
  */
 final class ProtocolDetector {
 
@@ -39,7 +42,26 @@ final class ProtocolDetector {
         if (length <= 0 || length > frameBytesMax) {
             throw notThrift(bytes, length);
         }
+        if (count > 4 && startsNonStrict(bytes, at)) {
+            return Optional.of(WireForm.UNFRAMED_BINARY);
+        }
+        if (count > 4 && bytes.getByte(at + 4) == 0) {
+            if (count > 8 && !startsNonStrict(bytes, at + 4)) {
+                throw notThrift(bytes, length);
+            }
+            return count > 8 ? Optional.of(WireForm.FRAMED_BINARY) : Optional.empty();
+        }
         return begin(bytes, at + 4, count - 4, true);
+    }
+
+    /** Returns whether five bytes are the length and the first letter of a method name. */
+    private static boolean startsNonStrict(ByteBuf bytes, int at) {
+        int nameBytes = bytes.getInt(at);
+        byte first = bytes.getByte(at + 4);
+        return nameBytes > 0
+                && nameBytes <= MethodNames.BYTES_MAX
+                && first > 0
+                && Character.isJavaIdentifierStart(first);
     }
 
     private static Optional<WireForm> begin(ByteBuf bytes, int at, int count, boolean framed) throws BrokenStream {
@@ -79,12 +101,7 @@ final class ProtocolDetector {
             text++;
         }
         if (text >= 4) {
-            String start = bytes.toString(at, 4, StandardCharsets.US_ASCII);
-            return switch (start) {
-                case "GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI " ->
-                    "an HTTP request";
-                default -> "text";
-            };
+            return "text";
         }
         if (count >= 2 && bytes.getByte(at) == 0x16 && bytes.getByte(at + 1) == 3) {
             return "a TLS hello on a plaintext port (set tls.cert and tls.key on "

@@ -16,8 +16,7 @@ import java.time.Duration;
  * @param callsInFlightMax the same limit over all connections, which then take turns
  * @param inboundBytesMax total memory for partly received messages; a connection that exceeds it is closed
  * @param outboundBytesMax unsent response bytes above which the server stops reading a connection
- * @param firstFrameTimeout time allowed for the bytes that identify the protocol, and again for the rest of the first
- *     message
+ * @param firstFrameTimeout time allowed for the TLS handshake, and again for the first message, from their first byte
  * @param stalledFrameTimeout how long a partly received message, or a peer reading responses, may make no progress
  * @param idleTimeout how long a connection without calls in flight stays open
  */

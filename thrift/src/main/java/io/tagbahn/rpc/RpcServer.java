@@ -6,6 +6,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -23,24 +24,35 @@ import java.util.concurrent.TimeUnit;
 /**
  * A Thrift server that detects, per connection, framed or unframed transport and binary or compact protocol.
  *
- * <p>Stock Thrift clients work unchanged, with or without pipelining. {@link RpcLimits} sets the limits and timeouts,
+ * <p>Stock Thrift clients work unchanged, strict or not, multiplexed or not, with or without pipelining. {@link RpcLimits} sets the limits and timeouts,
  * and {@link #stats()} counts how often they are hit.
  */
 // Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RpcServer implements AutoCloseable {
 
+    private static final String BEFORE_TLS = "before-tls";
     private static final int BACKLOG = 1024;
     private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SWEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /** The start of the time limit for a TLS handshake. */
+    private enum HandshakeStart {
+        ON_CONNECT,
+        /** Stock clients may connect long before their first call, and shake hands only then. */
+        ON_FIRST_BYTE
+    }
+
     private final ServerShared shared;
+    private final HandshakeStart handshakeStart;
     private final OpenConnections<ServerConnection> connections;
     private final Channel acceptor;
     private final ScheduledFuture<?> sweep;
+    private volatile String httpAdvice = "";
 
-    private RpcServer(EventLoops loops, InetSocketAddress bind, ServerShared shared) {
+    private RpcServer(EventLoops loops, InetSocketAddress bind, ServerShared shared, HandshakeStart handshakeStart) {
         this.shared = shared;
+        this.handshakeStart = handshakeStart;
         this.connections = new OpenConnections<>(
                 shared.counters.connections, shared.limits.connectionsMax(), shared.nanoTicker, new Connections());
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -110,23 +122,35 @@ public final class RpcServer implements AutoCloseable {
             RpcLimits limits,
             AdmissionHook hook,
             Optional<? extends TlsProvider> tls) {
-        return new RpcServer(loops, bind, new ServerShared(service, limits, tls.map(each -> each), hook, loops));
+        return new RpcServer(
+                loops,
+                bind,
+                new ServerShared(service, limits, tls.map(each -> each), hook, loops),
+                HandshakeStart.ON_FIRST_BYTE);
     }
 
     /**
-     * Starts a TLS-only server. The first-frame timeout also limits the handshake.
+     * Starts a TLS-only server whose peers must complete the handshake within the first-frame timeout of connecting.
      *
      * @throws UncheckedIOException if the address cannot be bound
      */
     public static RpcServer start(
             EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, TlsProvider tls) {
         return new RpcServer(
-                loops, bind, new ServerShared(service, limits, Optional.of(tls), AdmissionHook.open(), loops));
+                loops,
+                bind,
+                new ServerShared(service, limits, Optional.of(tls), AdmissionHook.open(), loops),
+                HandshakeStart.ON_CONNECT);
     }
 
     /** Returns the bound address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) acceptor.localAddress();
+    }
+
+    /** Sets the sentence that tells the sender of an HTTP request where to send it instead. */
+    public void adviseHttpClients(String advice) {
+        httpAdvice = advice;
     }
 
     public RpcServerStats stats() {
@@ -135,13 +159,31 @@ public final class RpcServer implements AutoCloseable {
 
     private void open(Channel channel) {
         Backlog backlog = new Backlog(shared.loops.times(channel.eventLoop()), shared.nanoTicker);
-        ServerConnection connection = new ServerConnection(shared, channel, backlog);
+        ServerConnection connection = new ServerConnection(shared, channel, backlog, () -> httpAdvice);
         connections.add(channel, connection);
         channel.pipeline().addLast("backlog", backlog);
-        shared.tls.ifPresent(
-                tls -> channel.pipeline().addLast("tls", Handshakes.handler(tls, shared.limits.firstFrameTimeout())));
+        shared.tls.ifPresent(tls -> addTls(channel.pipeline(), connection, tls));
+        // After TLS, so that a connection is still silent if it has only shaken hands.
+        channel.pipeline().addLast("silent", new FirstRead(bytes -> connections.keep(channel)));
         channel.pipeline().addLast("rpc", connection);
+        connections.evictable(
+                channel, () -> connection.close(CloseReason.CONNECTION_LIMIT, "evicted because it has sent nothing"));
         connections.ready(channel);
+    }
+
+    private void addTls(ChannelPipeline pipeline, ServerConnection connection, TlsProvider tls) {
+        Duration timeout = shared.limits.firstFrameTimeout();
+        if (handshakeStart == HandshakeStart.ON_CONNECT) {
+            pipeline.addLast("tls", Handshakes.handler(tls, timeout));
+            return;
+        }
+        pipeline.addLast(BEFORE_TLS, new FirstRead(bytes -> {
+            if (HttpReferral.isRequest(bytes)) {
+                connection.rejectHttp(bytes, CloseReason.NOT_TLS); // It ignores all input from now on.
+            } else {
+                pipeline.addAfter(BEFORE_TLS, "tls", Handshakes.handler(tls, timeout));
+            }
+        }));
     }
 
     @Override

@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.apache.thrift.TApplicationException;
@@ -53,6 +55,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private final MessageFramer framer;
     private final ConnectionTimeouts timeouts;
     private final Backlog backlog;
+    private final Supplier<String> httpAdvice;
     private final ResponseBatch batch;
     private final ResponseQueue responses;
     private final Queue<CallInFlight> completed = new ConcurrentLinkedQueue<>();
@@ -77,7 +80,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private Optional<String> peerName = Optional.empty();
     private @Nullable CloseReason closeReason;
 
-    ServerConnection(ServerShared shared, Channel channel, Backlog backlog) {
+    ServerConnection(ServerShared shared, Channel channel, Backlog backlog, Supplier<String> httpAdvice) {
+        this.httpAdvice = httpAdvice;
         this.shared = shared;
         this.backlog = backlog;
         this.channel = channel;
@@ -245,12 +249,17 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         try {
             TMessage head = protocol.readMessageBegin();
             if (head.type == TMessageType.CALL || head.type == TMessageType.ONEWAY) {
-                return new CallInFlight(head.name, head.seqid, head.type == TMessageType.ONEWAY);
+                return new CallInFlight(method(head), head.seqid, head.type == TMessageType.ONEWAY);
             }
             throw broken("unexpected message type " + head.type);
         } catch (TException e) {
             throw broken(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Strips the service name that a multiplexed client sends. As with a stock server, the response has none. */
+    private static String method(TMessage head) {
+        return head.name.substring(head.name.lastIndexOf(':') + 1);
     }
 
     private BrokenStream broken(String why) {
@@ -421,6 +430,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     /** Closes a connection with an invalid stream, first sending an error response if the call's header is readable. */
     private void rejectStream(BrokenStream broken) {
         ByteBuf rest = framer.rest();
+        if (broken.reason() == CloseReason.NOT_THRIFT && rest != null && HttpReferral.isRequest(rest)) {
+            rejectHttp(rest, broken.reason());
+            return;
+        }
         if (broken.reason() == CloseReason.PROTOCOL_ERROR && framer.hasHeader() && rest != null) {
             BufferProtocol protocol = shared.protocol(form().compact());
             protocol.readFrom(rest);
@@ -429,7 +442,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 if (head.type == TMessageType.CALL) {
                     shared.counters.protocolErrors.increment();
                     batch.add(
-                            new CallInFlight(head.name, head.seqid, false),
+                            new CallInFlight(method(head), head.seqid, false),
                             new TApplicationException(TApplicationException.PROTOCOL_ERROR, broken.getMessage()),
                             form());
                 }
@@ -441,6 +454,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             }
         }
         close(broken.reason(), String.valueOf(broken.getMessage()));
+    }
+
+    /** Responds to an HTTP request with status 400, and closes. */
+    void rejectHttp(ByteBuf request, CloseReason reason) {
+        closeReason = reason;
+        shared.logClose(reason, peer(), "an HTTP request");
+        channel.config().setAutoRead(false);
+        channel.writeAndFlush(HttpReferral.response(request, httpAdvice.get()));
+        channel.eventLoop().schedule(() -> channel.close(), HttpReferral.LINGER.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Closes the connection after writing the responses that are ready. */
@@ -485,7 +507,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         CloseReason due = timeouts.due(
                 nowNanos,
                 callsInFlight + responses.deferred(),
-                framer.form().isPresent(),
                 framer.partialBytes(),
                 channel.isWritable(),
                 channel.bytesBeforeWritable());

@@ -75,7 +75,7 @@ class HostileBytesTest {
         int argumentsAt = form.compact() ? 4 + "tagDiscover".length() : 12 + "tagDiscover".length();
         try (ServerCase node = new ServerCase(RpcLimits.defaults());
                 RawClient good = node.raw()) {
-            good.send(RawClient.owners(form, 1, "first")); // so that the first-frame timeout does not apply
+            good.send(RawClient.owners(form, 1, "first"));
             assertThat(good.receive(form).owner()).isEqualTo("first");
             long before = memoryBytes();
             RawClient raw = node.raw();
@@ -87,9 +87,9 @@ class HostileBytesTest {
                             raw.send(RawClient.framed(mutant));
                             raw = answeredOrClosed(node, raw);
                         } else {
+                            raw.close();
                             raw = new RawClient(node.server.address());
                             raw.send(mutant);
-                            raw.close();
                         }
                     }
                 }

@@ -64,6 +64,14 @@ public final class RawClient implements AutoCloseable {
         return message(form, TMessageType.CALL, "owners", sequenceId, new Discovery.owners_args(tag, null));
     }
 
+    /** A call as a stock binary client writes it with {@code strictWrite} off. */
+    static byte[] nonStrictOwners(WireForm form, String tag) throws TException {
+        TMemoryBuffer buffer = new TMemoryBuffer(256);
+        new Discovery.Client(new TBinaryProtocol(buffer, false, false)).send_owners(tag, null);
+        byte[] body = java.util.Arrays.copyOf(buffer.getArray(), buffer.length());
+        return form.framed() ? framed(body) : body;
+    }
+
     static byte[] framed(byte[] body) {
         return java.nio.ByteBuffer.allocate(4 + body.length)
                 .putInt(body.length)

@@ -181,13 +181,50 @@ class RpcServerLimitsTest {
         }
     }
 
+    private static void call(RawClient raw) throws Exception {
+        raw.send(RawClient.owners(WireForm.FRAMED_BINARY, 1, "x"));
+        assertThat(raw.receive(WireForm.FRAMED_BINARY).owner()).isEqualTo("x");
+    }
+
+    @Test
+    void oldestSilentConnectionIsEvictedAtTheLimit() throws Exception {
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().connectionsMax(4).build());
+                RawClient oldest = node.raw();
+                RawClient active = node.raw();
+                RawClient sameLoop = node.raw()) {
+            // The two loops take connections in turn, so these calls show that both have set up theirs.
+            call(active);
+            call(sameLoop);
+            try (RawClient younger = node.raw();
+                    RawClient newcomer = node.raw()) {
+                call(newcomer);
+                assertThat(oldest.closedByServer()).isTrue();
+                call(younger);
+                call(active);
+                await().until(() -> node.closes(CloseReason.CONNECTION_LIMIT) == 1);
+            }
+        }
+    }
+
+    @Test
+    void silentConnectionIsClosedAfterTheIdleTimeout() throws Exception {
+        try (ServerCase node =
+                        new ServerCase(LIMITS.toBuilder().idleTimeout(SHORT).build());
+                RawClient silent = node.raw()) {
+            assertThat(silent.closedByServer()).isTrue();
+            await().until(() -> node.closes(CloseReason.IDLE) == 1);
+        }
+    }
+
     @Test
     void connectionsAboveTheLimitAreClosedAndTheOthersServed() throws Exception {
         try (ServerCase node =
                         new ServerCase(LIMITS.toBuilder().connectionsMax(2).build());
                 RawClient first = node.raw();
                 RawClient second = node.raw()) {
-            await().until(() -> node.server.stats().connectionsOpen() == 2);
+            call(first);
+            call(second);
             for (int i = 0; i < 20; i++) {
                 try (RawClient more = node.raw()) {
                     assertThat(more.closedByServer()).isTrue();
@@ -270,7 +307,7 @@ class RpcServerLimitsTest {
     }
 
     @Test
-    void silentConnectionIsClosedAfterTheFirstFrameTimeout() throws Exception {
+    void firstFrameTimeoutStartsWithTheFirstByte() throws Exception {
         try (ServerCase node = new ServerCase(
                         LIMITS.toBuilder().firstFrameTimeout(SHORT).build());
                 RawClient silent = node.raw();
@@ -279,10 +316,10 @@ class RpcServerLimitsTest {
             half.send(new byte[] {0, 0});
             byte[] call = RawClient.owners(WireForm.UNFRAMED_BINARY, 1, "x");
             begun.send(call, 0, call.length - 1);
-            assertThat(silent.closedByServer()).isTrue();
             assertThat(half.closedByServer()).isTrue();
             assertThat(begun.closedByServer()).isTrue();
-            await().until(() -> node.closes(CloseReason.FIRST_FRAME_TIMEOUT) == 3);
+            await().until(() -> node.closes(CloseReason.FIRST_FRAME_TIMEOUT) == 2);
+            call(silent);
         }
     }
 

@@ -2,14 +2,20 @@
 package io.tagbahn.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.thrift.Discovery;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.apache.thrift.TApplicationException;
+import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TMessageType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -45,6 +51,66 @@ class RpcServerStreamTest {
             assertThat(raw.receive(form))
                     .returns("third", RawClient.Reply::owner)
                     .returns(9, RawClient.Reply::sequenceId);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FRAMED_BINARY", "UNFRAMED_BINARY"})
+    void nonStrictCallsInPiecesOfOneByteAreAnswered(WireForm form) throws Exception {
+        try (ServerCase node = new ServerCase(LIMITS);
+                RawClient raw = node.raw()) {
+            byte[] calls = RawClient.concat(
+                    RawClient.nonStrictOwners(form, "a"),
+                    RawClient.owners(form, 2, "b"),
+                    RawClient.nonStrictOwners(form, "c"));
+            for (int i = 0; i < calls.length; i++) {
+                raw.send(calls, i, 1);
+            }
+            for (String tag : List.of("a", "b", "c")) {
+                assertThat(raw.receive(form).owner()).isEqualTo(tag);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FRAMED_BINARY", "UNFRAMED_BINARY"})
+    void damagedNonStrictCallsAreRejectedCleanly(WireForm form) throws Exception {
+        long seed = 13;
+        SplittableRandom random = new SplittableRandom(seed);
+        byte[] valid = RawClient.nonStrictOwners(form, "x");
+        for (int round = 0; round < 5_000; round++) {
+            byte[] bytes = Arrays.copyOf(valid, 1 + random.nextInt(2 * valid.length));
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            MessageFramer framer = new MessageFramer(UnpooledByteBufAllocator.DEFAULT, LIMITS.message());
+            framer.add(Unpooled.wrappedBuffer(bytes));
+            Throwable failure = catchThrowable(() -> {
+                while (framer.next()) {
+                    BufferProtocol protocol =
+                            BufferProtocol.of(framer.form().orElseThrow().compact(), LIMITS.message());
+                    protocol.readFrom(framer.message());
+                    protocol.readMessageBegin();
+                    framer.consumed();
+                }
+            });
+            framer.release();
+            if (failure != null) {
+                assertThat(failure)
+                        .as("seed %d, round %d", seed, round)
+                        .isInstanceOfAny(BrokenStream.class, TException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void multiplexedCallIsAnsweredUnderThePlainMethodName(WireForm form) throws Exception {
+        try (ServerCase node = new ServerCase(LIMITS);
+                RawClient raw = node.raw()) {
+            raw.send(RawClient.message(
+                    form, TMessageType.CALL, "Registry:owners", 1, new Discovery.owners_args("x", null)));
+            assertThat(raw.receive(form))
+                    .returns("x", RawClient.Reply::owner)
+                    .returns("owners", RawClient.Reply::method);
         }
     }
 
@@ -139,7 +205,7 @@ class RpcServerStreamTest {
                 Arguments.of("negative length", new byte[] {-1, -1, -1, -1}),
                 Arguments.of("huge length", new byte[] {0x7F, -1, -1, -1}),
                 Arguments.of("one above the limit", RawClient.framed(new byte[LIMITS.frameBytesMax() + 1])),
-                Arguments.of("unversioned binary", ascii("\0\0\0\6owners")),
+                Arguments.of("no method name", ascii("\0\0\0\6??????")),
                 Arguments.of("another binary version", new byte[] {(byte) 0x80, 2}),
                 Arguments.of("another compact version", new byte[] {(byte) 0x82, 0x22}));
     }

@@ -196,6 +196,9 @@ public final class Node implements AutoCloseable {
                     tracing,
                     sources);
             http.ifPresent(opened::add);
+            server.adviseHttpClients(http.map(port -> "The HTTP API and the console are on port "
+                            + port.address().getPort() + ".")
+                    .orElse("HTTP is disabled on this node; set http.listen to enable it."));
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
             new ClusterStartup(resources, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
                     .join(joining, store, changeLogs, inference);

@@ -12,7 +12,7 @@ import org.apache.thrift.protocol.TSet;
 import org.apache.thrift.protocol.TStruct;
 import org.apache.thrift.protocol.TType;
 
-/** Thrift's strict binary protocol, in which a message starts with its version. */
+/** Thrift's binary protocol. Writes strict messages, which start with a version, and also reads non-strict ones. */
 public final class BinaryProtocol extends BufferProtocol {
 
     public static final int VERSION = 0x80010000;
@@ -25,6 +25,10 @@ public final class BinaryProtocol extends BufferProtocol {
     @Override
     public TMessage readMessageBegin() throws TException {
         int versionAndType = readI32();
+        if (versionAndType >= 0) {
+            // Non-strict: the number is the length of the name, and the type follows the name.
+            return new TMessage(readName(versionAndType), readByte(), readI32());
+        }
         if ((versionAndType & VERSION_MASK) != VERSION) {
             throw new TProtocolException(
                     TProtocolException.BAD_VERSION,

@@ -53,7 +53,7 @@ public final class RpcSettings {
             "10s",
             Duration.ofMillis(10),
             Duration.ofDays(1),
-            "Time for a new connection to send its first message.");
+            "Time to complete the first message, from its first byte.");
 
     public static final Setting<Duration> STALLED_FRAME_TIMEOUT = Setting.duration(
             "rpc.stalled-frame-timeout",
